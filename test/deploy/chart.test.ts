@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { LAST_RELEASE } from '../../bench/src/harness/release.ts';
 import { root } from '../install/project.ts';
 import { AGE_KEYS } from '../support/age-keys.ts';
 import { needs } from '../support/needs.ts';
@@ -100,10 +101,10 @@ needs(
   'helm',
   'tar',
   'history',
-)('the values of an installation of 0.8.0 give the manifests that it has', () => {
+)('the values of an installation of the last release give the manifests that it has', () => {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-chart-'));
   try {
-    const input = execFileSync('git', ['archive', '98342ec5:deploy/helm/gaios'], { cwd: root });
+    const input = execFileSync('git', ['archive', `${LAST_RELEASE}:deploy/helm/gaios`], { cwd: root });
     execFileSync('tar', ['-xC', folder], { input });
     const others =
       'replicas=5,tls.existingSecret=tls,backups.to=s3://b,s3.existingSecret=s3,s3.region=auto,maintenance={1},networkPolicy.enabled=true,config.tuning.timeoutMs=5s';

@@ -19,7 +19,7 @@ const REPEAT_MS = 100;
 
 const drawTransfer = transfersOf('even', ACCOUNTS);
 let bank: Bank;
-let shop = { addresses: [] as readonly string[], users: 0, isOtherVersion: false };
+let shop = { addresses: [] as readonly string[], users: 0 };
 let asks: Ask[] = [];
 
 /** With all processes on one core, a side may refuse calls. The repeats are a part of its cost. */
@@ -35,11 +35,7 @@ const repeating = async (call: () => Promise<unknown>): Promise<unknown> => {
 const order = (caller: number, user: number): Promise<unknown> =>
   repeating(() => placeOrder(asks[caller]!, user));
 
-/** Up to 0.9.0, a view that is preempted gets its next calls refused. This version must refuse none. */
-const list = (caller: number): Promise<unknown> => {
-  const call = (): Promise<void> => readList(asks[caller]!, draw(READERS));
-  return shop.isOtherVersion ? repeating(call) : call();
-};
+const list = (caller: number): Promise<void> => readList(asks[caller]!, draw(READERS));
 
 const calls = {
   transfer: (caller: number) => bank.transfer(drawTransfer(), caller, false),

@@ -67,7 +67,6 @@ const template: Starter = async (build, parentFolder) => {
   return withCallers(build, servers, 'shop', {
     addresses,
     users: USERS,
-    isOtherVersion: build.isVersion === true,
   });
 };
 

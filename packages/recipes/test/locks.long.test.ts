@@ -1,4 +1,4 @@
-import { LockMachine, Locks, StrictLockMachine } from '@gaios/recipes';
+import { LockMachine, Locks } from '@gaios/recipes';
 import { expect, test } from '@jest/globals';
 import { start, upTo } from './stage.ts';
 
@@ -34,7 +34,7 @@ test('a hand-over is one command, and only its heir hears of it', async () => {
 });
 
 test('a waiter gets the lock although its event was dropped while it was cut off', async () => {
-  class Forgetful extends StrictLockMachine {
+  class Forgetful extends LockMachine {
     forget = this.command(() => this.setLimits({ eventsMax: 1 }));
   }
   const { cluster, run, cutOff, reconnect } = await start({ stateMachines: () => [new Forgetful()] });
@@ -110,7 +110,7 @@ test('a holder whose claim somebody else releases loses that lock alone', async 
 
 test('a lease is over for a client that has seen more of it than a restored machine has', async () => {
   const { cluster, run } = await start();
-  const machine = cluster.node(1).machine(StrictLockMachine);
+  const machine = cluster.node(1).machine(LockMachine);
   await run(machine.openLease({ lease: 'l', ttlMs: 5_000 }));
   const { revision } = await run(machine.claim({ ticket: 'l/1', seen: 0, name: 'a' }));
   expect(await run(machine.renewLease({ lease: 'l', seen: revision }))).toEqual({ revision, revoked: [] });

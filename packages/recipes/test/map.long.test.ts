@@ -1,4 +1,4 @@
-import { MapMachine, ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
+import { MapMachine, ReplicatedMap } from '@gaios/recipes';
 import { describe, expect, test } from '@jest/globals';
 import { start, upTo } from './stage.ts';
 
@@ -64,7 +64,7 @@ test('a map that is above its limits can shrink', async () => {
   expect((await run(map.usage())).limits.keysMax).toBe(200_000);
 });
 
-test('values are kept encoded, and come back as clients of 0.2.0 can read them', async () => {
+test('values are kept encoded, and come back as plain values', async () => {
   const machine = new MapMachine();
   const { run, map } = await startMap({ stateMachines: () => [machine] });
   const events = map.watch('');
@@ -75,7 +75,7 @@ test('values are kept encoded, and come back as clients of 0.2.0 can read them',
 });
 
 test('a watcher is not compacted by other prefixes', async () => {
-  class Forgetful extends StrictMapMachine {
+  class Forgetful extends MapMachine {
     forget = this.command(() => this.setLimits({ eventsMax: 2 }));
   }
   const { cluster, run, map } = await startMap({ stateMachines: () => [new Forgetful()] });

@@ -1,4 +1,4 @@
-import { Queue, Queues, StrictQueueMachine } from '@gaios/recipes';
+import { Queue, QueueMachine, Queues } from '@gaios/recipes';
 import { describe, expect, test } from '@jest/globals';
 import { start, upTo } from './stage.ts';
 
@@ -108,7 +108,7 @@ describe('work', () => {
   });
 
   test('rejects, and keeps no job, if the `finished` of a subclass throws', async () => {
-    class Faulty extends StrictQueueMachine {
+    class Faulty extends QueueMachine {
       protected finished() {
         throw new Error('a bug');
       }
@@ -146,7 +146,7 @@ test('a client that closes gives back the jobs that it has taken or awaits', asy
 
 test('a waiter gets a large job, and the watchers of the queue get none of it', async () => {
   const { cluster, run, queue } = await startQueue();
-  const events = cluster.node(1).machine(StrictQueueMachine).watch();
+  const events = cluster.node(1).machine(QueueMachine).watch();
   const taking = queue.take();
   await cluster.advance(100);
   const body = 'x'.repeat(10_000);

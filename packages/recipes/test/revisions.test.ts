@@ -1,6 +1,6 @@
 /** The rules of queues that differ by revision. Revision 1 must stay as wrong as it was, so that its logs replay. */
 
-import { Queue, StrictQueueMachine } from '@gaios/recipes';
+import { Queue, QueueMachine } from '@gaios/recipes';
 import { describe, expect, test } from '@jest/globals';
 import { startUnder, upTo } from './stage.ts';
 
@@ -29,7 +29,7 @@ describe.each([1, 2])('under revision %d', (revision) => {
 
   test('a waiting worker gets one of the jobs of a lease that has run out', async () => {
     const { cluster, run, queue } = await startQueue();
-    const machine = cluster.node(1).machine(StrictQueueMachine);
+    const machine = cluster.node(1).machine(QueueMachine);
     await run(machine.openLease({ lease: 'dead', ttlMs: 500 }));
     for (const [at, { body, priority }] of lowAndHigh({}).entries()) {
       await run(queue.add(body, { priority }));
@@ -70,7 +70,7 @@ describe.each([1, 2])('under revision %d', (revision) => {
 
   test('a deduplication id, after a worker says that it never got the last attempt', async () => {
     const { cluster, run, queue } = await startQueue();
-    const machine = cluster.node(1).machine(StrictQueueMachine);
+    const machine = cluster.node(1).machine(QueueMachine);
     const add = () => run(queue.add(1, { deduplicationId: 'same', attemptsMax: 1 }));
     await add();
     await run(machine.openLease({ lease: 'a', ttlMs: 60_000 }));

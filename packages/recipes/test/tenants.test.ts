@@ -2,7 +2,6 @@
 
 import { readFileSync } from 'node:fs';
 import { LockMachine, Locks, MapMachine, Queue, QueueMachine, Queues, ReplicatedMap } from '@gaios/recipes';
-import { StrictLockMachine, StrictMapMachine, StrictQueueMachine } from '@gaios/recipes';
 import { expect, test } from '@jest/globals';
 import { startUnder } from './stage.ts';
 
@@ -33,7 +32,7 @@ const startWith = async (Recipe, revision = 2) => {
 };
 
 test('only its owner can renew or end a claim, and the node can release it', async () => {
-  const { cluster, run, ann, bob } = await startWith(StrictLockMachine);
+  const { cluster, run, ann, bob } = await startWith(LockMachine);
   const claims = [
     await run(ann.claim({ ...ticket, name: 'a' })),
     await run(ann.acquire({ name: 'a', ttlMs: 9_000 })),
@@ -46,12 +45,12 @@ test('only its owner can renew or end a claim, and the node can release it', asy
     const claim = { name: 'a', token };
     expect(await run(Promise.all([bob.renew(claim), bob.release(claim)]))).toEqual(['gone', false]);
     expect(await run(ann.renew(claim))).toBe('holder');
-    expect(await run(cluster.node(1).machine(StrictLockMachine).release(claim))).toBe(true);
+    expect(await run(cluster.node(1).machine(LockMachine).release(claim))).toBe(true);
   }
 });
 
 test('only its owner can end an ephemeral key through its lease', async () => {
-  const { run, ann, bob } = await startWith(StrictMapMachine);
+  const { run, ann, bob } = await startWith(MapMachine);
   await run(ann.setEphemeral({ ...ticket, key: 'a', value: 1 }));
   expect(await run(bob.setEphemeral({ ...ticket, key: 'b', value: 2 }))).toMatchObject(GONE);
   await run(bob.leave(leave));
@@ -64,7 +63,7 @@ test('only its owner can end an ephemeral key through its lease', async () => {
 test.each(['lives', 'has ended, and another subject has opened its id'])(
   'only its owner can read or end an attempt whose lease %s',
   async (state) => {
-    const { run, ann, bob } = await startWith(StrictQueueMachine);
+    const { run, ann, bob } = await startWith(QueueMachine);
     await run(ann.add({ queue: 'a', body: 'secret' }));
     const { receipt } = (await run(ann.take({ ...ticket, queue: 'a', visibilityMs: 60_000 }))).job;
     if (state !== 'lives') await run(ann.closeLease({ lease: lease.lease }));
@@ -83,7 +82,7 @@ test.each(['lives', 'has ended, and another subject has opened its id'])(
 );
 
 test.each([1, 2])('a hand-over under revision %d reaches no other subject', async (revision) => {
-  const { run, ann, bob, handOvers } = await startWith(StrictQueueMachine, revision);
+  const { run, ann, bob, handOvers } = await startWith(QueueMachine, revision);
   const { cursor } = await run(ann.usage());
   await run(ann.take({ ...ticket, queue: 'a' }));
   await run(ann.add({ queue: 'a', body: 'secret' }));
@@ -94,8 +93,8 @@ test.each([1, 2])('a hand-over under revision %d reaches no other subject', asyn
 });
 
 test('the hand-over of a lock to a waiter without a caller reaches no subject', async () => {
-  const { cluster, run, ann, handOvers } = await startWith(StrictLockMachine);
-  const node = cluster.node(1).machine(StrictLockMachine);
+  const { cluster, run, ann, handOvers } = await startWith(LockMachine);
+  const node = cluster.node(1).machine(LockMachine);
   const { cursor } = await run(ann.usage());
   await run(ann.claim({ ...ticket, name: 'a' }));
   await run(node.openLease({ lease: 'node-1', ttlMs: 60_000 }));
@@ -106,7 +105,7 @@ test('the hand-over of a lock to a waiter without a caller reaches no subject', 
 });
 
 test('a lease from revision 1 keeps its claims, and belongs to the subject that renews it', async () => {
-  const { run, restart, ann, bob } = await startWith(StrictLockMachine, 1);
+  const { run, restart, ann, bob } = await startWith(LockMachine, 1);
   await run(ann.claim({ ...ticket, name: 'a' }));
   await run(ann.claim({ ticket: 'secret-1/2', seen: 0, name: 'b' }));
   await run(bob.leave({ ...lease, tickets: ['secret-1/2'] }));
@@ -164,7 +163,7 @@ test("the manual's `authorize` allows a tenant all of its own, and nothing else"
     ].flat();
   };
   await run(Promise.all(callsFor('ann/x')));
-  const unfiltered = client.machine(StrictQueueMachine).watch().next();
+  const unfiltered = client.machine(QueueMachine).watch().next();
   const refused = [...callsFor('bob/x'), ...callsFor(''), map.setLimits({ keysMax: 1 }), unfiltered];
   const codes = await run(Promise.all(refused.map((call) => call.catch(({ code: each }) => each))));
   expect(codes).toEqual(refused.map(() => 'FORBIDDEN'));

@@ -1,6 +1,6 @@
 /** Counts the work of a call, from its handle to its result. */
 
-import { Queue, ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
+import { MapMachine, Queue, ReplicatedMap } from '@gaios/recipes';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { Decoder } from '../../codec/src/decode.ts';
 import { Encoder } from '../../codec/src/encoder.ts';
@@ -66,7 +66,7 @@ test('a queue passes a body on as bytes once it has stored it, and needs no draf
 
 test('a subclass sees decoded values, and its failure undoes the command', async () => {
   const seen: unknown[] = [];
-  class Picky extends StrictMapMachine {
+  class Picky extends MapMachine {
     override emit(event) {
       seen.push(event.value);
       throw new Error('no');

@@ -61,7 +61,7 @@ const failureOf = (open: () => Release): string | undefined => {
   }
 };
 
-/** Gaios 0.4.0 accepted a module that needs the global object of its process, so such a module still gets that object. */
+/** A module that needs the global object of its process gets that object, with a warning (docs/changing-machines.md). */
 const withSharedGlobal = (bytes: Uint8Array, failure: string): Uint8Array => {
   const { map = '{}', ...parts } = unpackRelease(bytes);
   const warning = `the release needs global variables of the process, so it shares them, and other code can change what its old commands do. Import what it needs. Without those variables: ${failure}`;

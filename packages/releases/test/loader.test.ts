@@ -47,6 +47,17 @@ test('bytes that are cut or altered never run, even if their hash is cached', ()
   expect(counter.runs).toBe(1);
 });
 
+test('a stored release finds every name that it could ever import', () => {
+  const names = Object.entries(releaseModules()).map(([entry, exports]) => [entry, Object.keys(exports).toSorted().join(' ')]);
+  // Logs keep releases for good. Add names here, but never take one out.
+  expect(Object.fromEntries(names)).toEqual({
+    gaios: 'CallError GaiosError Machine StrictMachine decodeValue encodeValue errorCodes groupOfKey isRejection printable reject unchecked',
+    'gaios/sqlite': 'SqliteMachine SqliteStateMachine StrictSqliteMachine settingRows',
+    'gaios/recipes': 'Election LockMachine Locks MapMachine Queue QueueMachine Queues ReplicatedMap StrictLockMachine StrictMapMachine StrictQueueMachine',
+    'gaios/migrate': 'LockMachineV1 Machine MapMachineV1 QueueMachineV1 SqliteMachine',
+  });
+});
+
 test('code for a higher level of the API never runs', () => {
   const { counter, pack, use } = counting();
   expect(codeOfFailure(() => use(pack(1, { level: API_LEVEL + 1 })))).toBe('MACHINE_VERSION_NEWER');

@@ -212,7 +212,7 @@ export class Handshake {
 }
 
 /**
- * The secret as editors and shells save it. The dialler does not trim its own: older releases use the exact bytes.
+ * The secret as editors and shells save it. The dialler does not trim its own: a key is made of the exact bytes.
  */
 function savedOtherwise(secret: KeyObject): Buffer[] {
   const trimmed = trimSecret(secret.export());

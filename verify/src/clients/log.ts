@@ -3,7 +3,7 @@
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { replicaOf, type MachineReplica } from '@gaios/machine';
 import { isRejection } from '@gaios/machine/caller';
-import { StrictLockMachine, StrictMapMachine, StrictQueueMachine } from '@gaios/recipes';
+import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import type { MapChange, MapEvent } from '@gaios/recipes';
 import type { StateMachine } from '@gaios/sm-base';
 import type { ExecutedOperation } from '@gaios/testkit/sim';
@@ -52,13 +52,13 @@ export interface Step<Event> {
   readonly elapsedMs: number;
 }
 
-export type LockStep = Step<StrictLockMachine['~event']>;
-export type QueueStep = Step<StrictQueueMachine['~event']>;
+export type LockStep = Step<LockMachine['~event']>;
+export type QueueStep = Step<QueueMachine['~event']>;
 
 export interface Machines {
-  readonly lock: StrictLockMachine;
-  readonly queue: StrictQueueMachine;
-  readonly map: StrictMapMachine;
+  readonly lock: LockMachine;
+  readonly queue: QueueMachine;
+  readonly map: MapMachine;
 }
 
 export interface Log {
@@ -76,9 +76,9 @@ export const logOf = (
   visit: (machines: Machines, executed: number) => void,
 ): Log => {
   const machines = {
-    lock: new StrictLockMachine(),
-    queue: new StrictQueueMachine(),
-    map: new StrictMapMachine(),
+    lock: new LockMachine(),
+    queue: new QueueMachine(),
+    map: new MapMachine(),
   };
   const [lock, queue, map] = [
     recorderOf(machines.lock),

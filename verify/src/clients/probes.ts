@@ -2,16 +2,7 @@
 
 import type { CallError, Client } from '@gaios/client';
 import { decodePayload } from '@gaios/proto';
-import {
-  LockMachine,
-  Locks,
-  MapMachine,
-  Queue,
-  QueueMachine,
-  ReplicatedMap,
-  StrictQueueMachine,
-  type Lock,
-} from '@gaios/recipes';
+import { LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap, type Lock } from '@gaios/recipes';
 import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import { Node } from 'gaios';
 import { cutOff, endOf, expectEqual, onCluster } from '../harness/probe.ts';
@@ -308,7 +299,7 @@ export const clientProbes = {
         await cluster.connect({ token: 'own' }),
         await cluster.connect({ token: 'other' }),
       ];
-      const handOvers = other.machine(StrictQueueMachine).watch('handOvers', { argument: { client: '' } });
+      const handOvers = other.machine(QueueMachine).watch('handOvers', { argument: { client: '' } });
       let overheard: unknown;
       void handOvers.next().then(
         ({ value }) => (overheard = value),

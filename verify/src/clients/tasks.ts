@@ -2,15 +2,7 @@
 
 import { CallError } from '@gaios/client';
 import { parseCursor } from '@gaios/machine/caller';
-import {
-  Locks,
-  Queue,
-  ReplicatedMap,
-  StrictLockMachine,
-  StrictMapMachine,
-  StrictQueueMachine,
-  type Caller,
-} from '@gaios/recipes';
+import { LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap, type Caller } from '@gaios/recipes';
 import type { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
 import { checkAttachment } from '../harness/attachment-checker.ts';
@@ -254,9 +246,9 @@ const intrude = async ({ intruder, life, where, seen, random, count }: Task): Pr
   if (tickets.length === 0) return;
   const ticket = random.pick(tickets);
   const lease = ticket.split('/')[0] as string;
-  const locks = intruder.machine<StrictLockMachine>(StrictLockMachine.smId, where);
-  const map = intruder.machine<StrictMapMachine>(StrictMapMachine.smId, where);
-  const queues = intruder.machine<StrictQueueMachine>(StrictQueueMachine.smId, where);
+  const locks = intruder.machine<LockMachine>(LockMachine.smId, where);
+  const map = intruder.machine<MapMachine>(MapMachine.smId, where);
+  const queues = intruder.machine<QueueMachine>(QueueMachine.smId, where);
   const toAll = (call: (machine: typeof locks) => Promise<unknown>): Promise<unknown> =>
     Promise.all(([locks, map, queues] as (typeof locks)[]).map(call));
   await random.pick([

@@ -6,12 +6,12 @@
 import { encodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf, type Entry, type MachineReplica } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
-import { StrictLockMachine, StrictMapMachine, StrictQueueMachine } from '@gaios/recipes';
+import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
 import { expectEqual } from '../harness/probe.ts';
 
-type Recipe = StrictLockMachine | StrictMapMachine | StrictQueueMachine;
+type Recipe = LockMachine | MapMachine | QueueMachine;
 type Pick = <T>(...choices: readonly T[]) => T;
 /** By name: draws an argument. It looks at the state, so that most commands name something that exists. */
 type Commands<M> = (pick: Pick, machine: M) => Record<string, () => object>;
@@ -40,7 +40,7 @@ const ofLeases: Commands<Recipe> = (pick) => ({
   closeLease: () => ({ lease: pick(...LEASES, 'd', 'e', 'f', 'g', 'h') }),
 });
 
-const ofLocks: Commands<StrictLockMachine> = (pick, { state }) => {
+const ofLocks: Commands<LockMachine> = (pick, { state }) => {
   const claim = (): object => ({ name: pick('p', 'q'), value: pick(...VALUES) });
   const held = (): object => ({ name: pick('p', 'q'), token: pick(1n, ...state.claims.keys()) });
   return {
@@ -52,7 +52,7 @@ const ofLocks: Commands<StrictLockMachine> = (pick, { state }) => {
   };
 };
 
-const ofMaps: Commands<StrictMapMachine> = (pick, { state }) => {
+const ofMaps: Commands<MapMachine> = (pick, { state }) => {
   const key = (): object => ({ key: pick('p', 'q', 'r', 's') });
   const ifVersion = (): object => ({ ifVersion: pick(undefined, undefined, 0, state.version) });
   const setting = (): object => ({ value: pick(...VALUES), ttlMs: pick(undefined, 500), ...key() });
@@ -69,7 +69,7 @@ const ofMaps: Commands<StrictMapMachine> = (pick, { state }) => {
   };
 };
 
-const ofQueues: Commands<StrictQueueMachine> = (pick, { state }) => {
+const ofQueues: Commands<QueueMachine> = (pick, { state }) => {
   const queue = (): object => ({ queue: pick('p', 'p', 'q') });
   const settings = (): object => ({
     body: pick(...VALUES),
@@ -169,7 +169,7 @@ const probeOf =
 
 /** Each takes a factor for the number of its seeds. */
 export const twinProbes = {
-  locksInPlace: probeOf(StrictLockMachine, ofLocks, 2),
-  mapsInPlace: probeOf(StrictMapMachine, ofMaps, 2),
-  queuesInPlace: probeOf(StrictQueueMachine, ofQueues, 4),
+  locksInPlace: probeOf(LockMachine, ofLocks, 2),
+  mapsInPlace: probeOf(MapMachine, ofMaps, 2),
+  queuesInPlace: probeOf(QueueMachine, ofQueues, 4),
 } as const;

@@ -1,6 +1,6 @@
 /** One run of the user's program: a process that starts a node with `discover`, and knows nothing else about the cluster. */
 
-import { StrictLockMachine } from '@gaios/recipes';
+import { LockMachine } from '@gaios/recipes';
 import type { GroupWrite, LogStorage, StateMachine, Transport } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import { MemoryLogStorage } from '@gaios/testkit';
@@ -197,7 +197,7 @@ export class Program implements Station {
     return [
       new Writes(),
       new Ballast(),
-      new StrictLockMachine(),
+      new LockMachine(),
       ...(site.plan.isSlow ? [new Slow(this.clock)] : []),
       ...(groupIdx === canaryGroupOf(site.plan) ? [new Canary(this.image, () => this.crash())] : []),
       ...(journal === undefined ? [] : [journal]),

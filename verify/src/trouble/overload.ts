@@ -4,7 +4,7 @@
  */
 
 import { StrictMachine } from '@gaios/machine';
-import { Locks, StrictLockMachine } from '@gaios/recipes';
+import { LockMachine, Locks } from '@gaios/recipes';
 import { StateMachine, type Clock, type GaiosError } from '@gaios/sm-base';
 import { violated } from '@gaios/testkit/internal';
 import { checkRefusal, isRefusal, type Patience } from '../harness/refusals.ts';
@@ -97,7 +97,7 @@ export const overload = async (run: TroubleRun, given: Partial<Overload> = {}): 
     stateMachines: (_, nodeId) => [
       (workers[nodeId] = new Worker(() => run.cluster.clock)),
       new Counter(),
-      new StrictLockMachine(),
+      new LockMachine(),
     ],
   });
   const { cluster } = run;

@@ -1,7 +1,6 @@
 /**
  * The backups that a schedule keeps in a folder or below an S3 prefix. Their names say all that it needs to know, so it
- * stores nothing else. Whatever has another name is not touched. An encrypted backup has the name of a plain one, so
- * that nodes of earlier releases count it, and keep the log that it needs.
+ * stores nothing else. Whatever has another name is not touched. An encrypted backup has the name of a plain one.
  */
 
 import { resolve } from 'node:path';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ReplicatedMap, StrictMapMachine } from '../../../recipes/src/index.ts';
+import { MapMachine, ReplicatedMap } from '../../../recipes/src/index.ts';
 import { Node, proveRequest, StrictMachine, unchecked, type QueryContext } from '../../../node/src/index.ts';
 import { SqliteStateMachine, type MachineDatabase } from '../../../sm-sqlite/src/index.ts';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
@@ -240,7 +240,7 @@ test(
     const sent = Array.from({ length: ATTACHMENT_KINDS }, (_, number) => attachmentOf(number));
     const optionsOf = (name: string) => ({
       timeoutMs: CALL.timeoutMs,
-      stateMachines: () => [new Outbox(), new SqliteJournal({ directory: at(name) }), new StrictMapMachine()],
+      stateMachines: () => [new Outbox(), new SqliteJournal({ directory: at(name) }), new MapMachine()],
     });
     const first = await LiveNodes.start({ ids: [1], groupCount: 1, options: () => optionsOf('first') });
     try {

@@ -1,6 +1,7 @@
 /** `gaios log replay` with machines that work on bytes. */
 
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { until } from '@gaios/test-harness/sockets';
 import { compareVersions } from '../../../cli/src/replay/compare.ts';
@@ -44,6 +45,16 @@ describe('a machine in memory', () => {
       ),
     SLOW_MS,
   );
+
+  test.each([
+    ['a typed machine', "[Symbol.for('gaios.replica')]: () => ({})"],
+    ['a machine on SQLite', 'migrations: [], read() {}'],
+  ])('a module is refused if %s is of a copy of Gaios that is too old', async (_, members) => {
+    const module = join(dirname(folder), `old-${members.length}.mjs`);
+    writeFileSync(module, `export const stateMachines = () => [{ smId: 1, execute() {}, getCheckpointInstanceId: () => 0, ${members} }];`);
+    const { err } = await gaios(['log', 'replay', module, folder]);
+    expect(err).toContain('machine 1 uses a copy of gaios that is too old');
+  });
 
   test('--to begins with the nearest checkpoint', async () => {
     const stateAt = async (to: number) =>

@@ -47,8 +47,7 @@ export const registerCall: Register = (parent, io) => {
         const body = (await argumentOf(json, io)) ?? '';
         const { members, groups, requestFor } = await findMachine(ports, wanted, flags);
         // A release may have renamed a command whose key still has an answer. Only the node can tell.
-        const mayBeFormer = flags.idempotencyKey !== undefined && members.some((each) => each.isStrict);
-        const former = mayBeFormer ? { kind: 'command', isStrict: true } : undefined;
+        const former = flags.idempotencyKey === undefined ? undefined : { kind: 'command' };
         const member = members.find((each) => each.name === name) ?? former;
         if (member?.kind === 'feed' || name === 'watch')
           throw usage(`${name} is a feed: use \`gaios watch\``);
@@ -57,10 +56,6 @@ export const registerCall: Register = (parent, io) => {
           const detail = `machine ${wanted} has no command or view ${name}; it has ${known.join(', ') || 'none'}`;
           throw new CliError(detail, { code: 'UNKNOWN_NAME' });
         }
-        if (flags.idempotencyKey !== undefined && member.isStrict !== true)
-          throw usage(
-            `--idempotency-key needs a StrictMachine or StrictSqliteMachine, but ${wanted} is neither`,
-          );
         const call = (groupIdx?: number): Promise<Answer> =>
           ports
             .json<Answer>({ ...requestFor(name, groupIdx), body, headers, isOnce: member.kind === 'command' })

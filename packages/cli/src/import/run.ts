@@ -157,8 +157,6 @@ const findCommand = async (
     throw usage(
       `machine ${machine} has no command ${name}; it has ${commands.map((each) => each.name).join(', ')}`,
     );
-  if (command.isStrict !== true)
-    throw usage(`an import needs a StrictMachine or StrictSqliteMachine, but ${machine} is neither`);
   // A key that is derived from a whole batch would put most of its rows into the wrong group.
   if (groups !== undefined && (flags.key ?? flags.group) === undefined)
     throw usage(

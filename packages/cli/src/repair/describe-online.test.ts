@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { onlinePlanText } from './describe-online.ts';
 
-const group = { groupIdx: 0, voters: 3, votersLeft: 1, keptUpTo: 17, members: [1], removed: [] };
+const group = { groupIdx: 0, voters: 3, votersLeft: 1, keptUpTo: 17, members: [1], removed: [], lastEntries: [] };
 const plan = { hash: 'abc', survivors: [1], withoutCopy: [], groups: [group] };
 
-test('shows the plan of a node of 0.10.0, which tells nothing of times or the archive', () => {
+test('says nothing of a log archive if there is none', () => {
   expect(onlinePlanText(plan)).toContain('--plan-hash abc');
   expect(onlinePlanText(plan)).not.toMatch(/archive/i);
 });

@@ -29,7 +29,7 @@ export const onlinePlanText = (plan: Plan): string => {
       : `NO SURVIVOR HAS A COPY of ${groupsText(withoutCopy)}. Only a lost disk or a backup can bring that data back.\n`;
   const head = `Survivors: ${nodesText(survivors)}.\n${lost}`;
   if (hash === '') return `${head}There is nothing to repair.\n`;
-  const rows = groups.map(({ groupIdx, voters, votersLeft, keptUpTo, members, lastEntries = [] }) => [
+  const rows = groups.map(({ groupIdx, voters, votersLeft, keptUpTo, members, lastEntries }) => [
     groupIdx,
     `${votersLeft} of ${voters}`,
     keptUpTo,

@@ -6,13 +6,12 @@
  */
 
 import { createHash } from 'node:crypto';
+import { replicaOf } from '@gaios/machine';
 import { isSnapshotMachine, type QueryContext, type StateMachine } from '@gaios/sm-base';
 import {
   chooseMachine,
   commandCountOf,
-  currentReplica,
   faithfulJson,
-  isSqlite,
   isStrictClass,
   resultOf,
   usesReleases,
@@ -200,7 +199,7 @@ class Comparison {
   /** The events, timers and effects of the last command, as the nodes compare them. */
   #compareOutcomes(smId: number): Difference | undefined {
     const machines = this.#machines(smId);
-    const [a, b] = machines.map((machine) => currentReplica(machine)?.outcomes.take().hashes);
+    const [a, b] = machines.map((machine) => replicaOf(machine)?.outcomes.take().hashes);
     if (a === undefined || b === undefined || this.#probeOf(machines[1]) !== undefined) return undefined;
     const aspect = Object.keys(a).find((each) => a[each] !== b[each]);
     return aspect === undefined ? undefined : { kind: 'state', smId, states: ['', ''], aspect };
@@ -214,9 +213,7 @@ class Comparison {
       const at = { groupIdx, gid, instanceId, version: this.#replays[0].versionOf(smId) };
       const [a, b] = this.#machines(smId);
       const probe = this.#probeOf(b);
-      const migrates = probe === undefined && isMigrated(a, b, groupIdx);
-      // The shapes differ. The states are compared in the end, when the old one is migrated.
-      if (migrates && !isSqlite(a)) continue;
+      const migrates = probe === undefined && isMigrated(a, b);
       const show = async (machine: StateMachine): Promise<string> => {
         if (probe !== undefined) return faithfulJson(await probe(machine, at));
         return faithfulJson(migrates ? stateAsBefore(machine, a, groupIdx) : stateOf(machine, groupIdx));

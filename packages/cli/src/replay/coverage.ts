@@ -1,8 +1,8 @@
 /** What a check of a deployment has covered of each machine, over all groups, and what it has left out. */
 
-import type { Definition } from '@gaios/machine';
+import { replicaOf, type Definition } from '@gaios/machine';
 import { printable, type StateMachine } from '@gaios/sm-base';
-import { classNameOf, currentReplica } from '@gaios/backups/restore/internal';
+import { classNameOf } from '@gaios/backups/restore/internal';
 import { groupsText } from '../table.ts';
 import type { Upgraded } from './migration.ts';
 
@@ -68,7 +68,7 @@ export class Coverage {
 
   /** Notes which handlers of the machine run from now on. The entries do not tell, since timers fire within any of them. */
   watch(machine: StateMachine): void {
-    for (const definition of currentReplica(machine)?.versions.all ?? []) this.#watch(definition);
+    for (const definition of replicaOf(machine)?.versions.all ?? []) this.#watch(definition);
   }
 
   /** A new release is in force. All its handlers should run. */

@@ -13,7 +13,6 @@ import { contentsOf, inSlices, printable, type StateMachine } from '@gaios/sm-ba
 import { versionOf } from '@gaios/sm-base/internal';
 import {
   classNameOf,
-  currentReplica,
   faithfulJson,
   hasLaterStart,
   inForce,
@@ -204,15 +203,13 @@ class MachineCheck {
       coverage.omit(`For ${name}, only the results and the value of --view or --print were compared.`);
     else if (ownDigest(this.#old, this.#next, this.#at) === undefined)
       coverage.omit(`${name} has neither stateHash nor snapshots, so its private fields were not compared.`);
-    else if (isMigrated(this.#old, this.#next, this.#at.groupIdx) && currentReplica(this.#old) === undefined)
-      coverage.omit(`The events, timers and effects of ${name}, if it has any, were not compared.`);
   }
 
   /** One node migrates its state, and another replays the log under the new code. Both must get the same state. */
   async #migrate(): Promise<Problem | undefined> {
     const { folder, log, modules, coverage, probe } = this.#options;
     const { groupIdx } = log;
-    if (!isMigrated(this.#old, this.#next, groupIdx)) return undefined;
+    if (!isMigrated(this.#old, this.#next)) return undefined;
     coverage.of(this.#next).migrated.push(groupIdx);
     const what = `The migration of ${this.#name} in group ${groupIdx}`;
     const made = await makeMachines(folder, log, modules[1]);
@@ -223,7 +220,7 @@ class MachineCheck {
       } catch (error) {
         return { message: `${what} fails: ${thrownText(error)}` };
       }
-      if (probe !== undefined && !isStrictClass(migrated)) return await this.#compareProbes(migrated, what);
+      if (probe !== undefined) return await this.#compareProbes(migrated, what);
       if (this.#startsAfter > 0) this.#noteUnseen();
       if (hashOf(migrated, groupIdx) === hashOf(this.#next, groupIdx)) return undefined;
       const side = (name: string, machine: StateMachine): readonly [string, string] => [

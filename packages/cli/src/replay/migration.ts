@@ -1,11 +1,11 @@
-/** Does to a replayed machine what a deployment will do to its state: the migration of a `Machine`, or an upgrade. */
+/** Does to a replayed machine what a deployment will do to its state: the migration of a `SqliteStateMachine`, or an upgrade. */
 
 import { randomInt } from 'node:crypto';
 import { encodeEntry, isNew, replicaOf, type Definition } from '@gaios/machine';
 import type { MigrationCost } from '@gaios/machine/internal';
-import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
+import type { StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';
-import { currentReplica, inForce, isSqlite, isStrictClass } from '@gaios/backups/restore/internal';
+import { inForce, isSqlite, isStrictClass } from '@gaios/backups/restore/internal';
 
 export const RANDOM = { nextInteger: (): number => randomInt(2 ** 47) };
 
@@ -16,19 +16,12 @@ interface ReplayPosition {
   readonly nowMs: number;
 }
 
-/** The version of a `Machine`, or the number of steps of a schema. Undefined where a strict class is in force. */
-const layoutOf = (machine: StateMachine, groupIdx: number): unknown => {
-  const replica = currentReplica(machine);
-  if (replica?.header(groupIdx).strict !== undefined) return undefined;
-  const plain = isStrictClass(machine) ? replica?.versions.plain?.machine : machine;
-  if (plain === undefined) return undefined;
-  if (isSqlite(plain)) return plain.migrations.length;
-  return replicaOf(plain) && ((plain.constructor as { readonly version?: unknown }).version ?? 1);
-};
+const stepsOf = (machine: StateMachine): number | undefined =>
+  isSqlite(machine) && replicaOf(machine) === undefined ? machine.migrations.length : undefined;
 
-/** Whether `next` migrates the state of `old` when it opens or loads it, as the classes do that are not strict. */
-export const isMigrated = (old: StateMachine, next: StateMachine, groupIdx: number): boolean => {
-  const [before, after] = [layoutOf(old, groupIdx), layoutOf(next, groupIdx)];
+/** Whether both are a `SqliteStateMachine`, and `next` has other migrations than `old`. */
+export const isMigrated = (old: StateMachine, next: StateMachine): boolean => {
+  const [before, after] = [stepsOf(old), stepsOf(next)];
   return before !== undefined && after !== undefined && before !== after;
 };
 
@@ -38,8 +31,6 @@ export const loadStateOf = async (
   empty: StateMachine,
   { groupIdx, instanceId }: ReplayPosition,
 ): Promise<void> => {
-  if (isSnapshotMachine(old) && isSnapshotMachine(empty))
-    return empty.loadCheckpoint(groupIdx, old.beginSnapshot(groupIdx).bytes, instanceId);
   await old.lockCheckpointState?.(groupIdx, instanceId);
   try {
     const { directory, files } = await old.getCheckpointState!(groupIdx);
@@ -66,7 +57,7 @@ export interface Upgraded {
  * @throws GaiosError MACHINE_MIGRATION_FAILED
  */
 export const upgrade = async (machine: StateMachine, at: ReplayPosition): Promise<Upgraded | undefined> => {
-  const replica = currentReplica(machine);
+  const replica = replicaOf(machine);
   if (replica === undefined || !isStrictClass(machine)) return undefined;
   const { groupIdx, nowMs } = at;
   const { all, newest } = replica.versions;

@@ -5,20 +5,10 @@
  * Both replays switch as early as they can, so that each command meets the data that it met in the cluster.
  */
 
-import {
-  commandsOf,
-  decodeEntry,
-  type CommandEntry,
-  type CommandsEntry,
-  type Definition,
-  type Entry,
-  type Failure,
-  type MachineReplica,
-} from '@gaios/machine';
+import { commandsOf, decodeEntry, replicaOf, type CommandEntry, type CommandsEntry, type Definition, type Entry, type Failure, type MachineReplica } from '@gaios/machine';
 import { NO_OBSERVER, partsOf, rewriteEntry, type Release } from '@gaios/machine/internal';
 import { NO_BYTES, printable, type StateMachine } from '@gaios/sm-base';
 import {
-  currentReplica,
   thrownText,
   withReplay,
   type Operation,
@@ -279,7 +269,7 @@ class MachineRun {
   }
 
   #replicaOf(side: Side): MachineReplica {
-    return currentReplica(this.#machines[side]) as MachineReplica;
+    return replicaOf(this.#machines[side]) as MachineReplica;
   }
 
   #versionOf(side: Side): number {

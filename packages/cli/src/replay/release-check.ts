@@ -4,12 +4,11 @@
  */
 
 import { encodeValue } from '@gaios/codec';
-import type { MachineReplica } from '@gaios/machine';
+import { replicaOf, type MachineReplica } from '@gaios/machine';
 import { measureCost } from '@gaios/machine/internal';
 import { printable, type StateMachine } from '@gaios/sm-base';
 import {
   classNameOf,
-  currentReplica,
   faithfulJson,
   isNamed,
   thrownText,
@@ -86,7 +85,7 @@ class LatestStateCheck {
     const { log, release, coverage, hasDeployed } = this.#options;
     const { groupIdx } = log;
     const { smId } = machine;
-    const replica = currentReplica(machine) as MachineReplica;
+    const replica = replicaOf(machine) as MachineReplica;
     const covered = coverage.of(machine);
     if (!covered.groups.includes(groupIdx)) covered.groups.push(groupIdx);
     const { version = 0, release: hash, deadLetters = 0 } = replica.header(groupIdx).strict ?? {};

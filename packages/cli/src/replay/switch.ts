@@ -1,10 +1,9 @@
 /** Does to a replayed machine what the leader of its group does when a release becomes the target. */
 
-import { encodeEntry, type MachineReplica } from '@gaios/machine';
+import { encodeEntry, replicaOf, type MachineReplica } from '@gaios/machine';
 import type { Release, SwitchTrial, Warning } from '@gaios/machine/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';
-import { currentReplica } from '@gaios/backups/restore/internal';
 import { RANDOM } from './migration.ts';
 
 export interface SwitchOptions {
@@ -20,7 +19,7 @@ export interface SwitchOptions {
 
 /** Finds what stands in the way of a switch, apart from its migrations. */
 export const checkSwitch = (machine: StateMachine, options: SwitchOptions): SwitchTrial =>
-  (currentReplica(machine) as MachineReplica).trySwitch(options.groupIdx, {
+  (replicaOf(machine) as MachineReplica).trySwitch(options.groupIdx, {
     ...options,
     skipsMigrations: true,
   });
@@ -33,7 +32,7 @@ export const switchTo = async (
   options: SwitchOptions,
 ): Promise<string | undefined> => {
   const { release, to, groupIdx, instanceId, nowMs, warned = () => {} } = options;
-  const replica = currentReplica(machine) as MachineReplica;
+  const replica = replicaOf(machine) as MachineReplica;
   const { hash, bytes } = release;
   const version = replica.header(groupIdx).strict?.version ?? 0;
   const value = encodeEntry({ kind: 'switch', version, to, hash, bytes, isConfirmed: true }, RANDOM);

@@ -35,8 +35,8 @@ export interface MadeReport {
   /** Hashes of the files of each machine whose part is as of exactly this instance. */
   readonly machines: Readonly<Record<string, string>>;
   /**
-   * The same for databases and other stores, whose files may differ although their data are equal. Earlier releases have
-   * these in `machines`, and would raise an alarm for any difference there.
+   * The same for databases and other stores, whose files may differ although their data are equal. Old entries have
+   * these in `machines`.
    */
   readonly databases?: Readonly<Record<string, string>>;
   /** The `static version` of each machine on bytes that has one above 1. Newer code may write other files. Absent before 0.9.0. */
@@ -308,7 +308,6 @@ export class CheckpointRounds {
 
   #askForStates(found: CheckpointRound): void {
     const { round } = found;
-    // A node with Gaios 0.4.0 does not see that its database differs from those of later versions, and so would not ask.
     const isUnequal = ({ smId, aspect }: RowVerdict): boolean =>
       aspect === FILES &&
       this.#machines.get(smId)?.filesMayDiffer === true &&

@@ -40,7 +40,7 @@ const whileTrusted = async () => {
   while (cluster.group(1).condition === undefined) await sleep(1);
 };
 
-/** Like a machine of Gaios 0.5.0, whose node examines nothing. */
+/** A machine whose node examines nothing. */
 const withoutExaminer = (directory) =>
   Object.assign(new People({ directory }), { [Symbol.for('gaios.examiner')]: () => {} });
 

@@ -1,6 +1,7 @@
 import { encodeValue } from '@gaios/codec';
 import { expect, test } from '@jest/globals';
-import { encodeEntry, Machine, nonceOf, replicaOf } from '../index.ts';
+import { encodeEntry, nonceOf, replicaOf } from '../index.ts';
+import { Machine } from '../machine.ts';
 import { assertInvariants } from './invariants.ts';
 import { emptyHeader } from './store.ts';
 

@@ -77,7 +77,7 @@ const BRAND = Symbol('member');
 export const asMember = <M extends Member>(member: M): M => Object.assign(member, { [BRAND]: true });
 
 /**
- * Marks a command that this version of Gaios has added to a recipe. Its first use closes the way back to older versions
+ * Marks a command that this version of Gaios has added to a recipe. Its first use is recorded in the machine's header
  * (docs/internals/recipes.md, "Added commands").
  */
 export const addedIn = <Command extends object>(since: '0.10.0', command: Command): Command =>

@@ -3,7 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { encodeValue } from '@gaios/codec';
 import { expect, test } from '@jest/globals';
-import { encodeEntry, Machine, replicaOf } from '../index.ts';
+import { encodeEntry, replicaOf } from '../index.ts';
+import { Machine } from '../machine.ts';
 import { Outcomes } from './outcomes.ts';
 
 const entry = {

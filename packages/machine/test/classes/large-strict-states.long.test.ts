@@ -74,7 +74,7 @@ test('calls go on while states are hashed, and a damaged replica is mended even 
 
 test('a snapshot that does not fit into the heap fails, and succeeds once data is deleted', async () => {
   const script = `
-    import { Machine } from './dist/index.js';
+    import { Machine } from './dist/internal.js';
     class Shop extends Machine { static smId = 1; state = []; }
     const shop = new Shop();
     const write = async () => {

@@ -24,7 +24,7 @@ export const typed = (database: StrictDatabase): [Line[], Line | undefined, numb
   ];
 };
 
-/** What programs for 0.2.0 contain. */
+/** Rows need no type. */
 export const untyped = (database: ReadDatabase): unknown[] => {
   const value = database.value('');
   const rows: Row[] = database.all('');

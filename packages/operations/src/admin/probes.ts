@@ -43,6 +43,5 @@ export const answerStranger = (
   const forTraffic = url === '/ready?forTraffic=1';
   if (url !== '/ready' && !forTraffic) return undefined;
   const { ready } = source.readiness({ forTraffic });
-  // Earlier versions of `gaios ready` ask without credentials first, and need an answer of this shape.
   return { code: ready ? 200 : 503, body: { ready, reasons: [] } };
 };

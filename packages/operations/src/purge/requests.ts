@@ -60,7 +60,7 @@ export interface StepResult {
   /** The groups for which the step is done. */
   readonly groups: readonly GroupPlan[];
   readonly problems: readonly Problem[];
-  /** The paths for `PurgeResult.unpurged`. Absent before 0.11.0. */
+  /** The paths for `PurgeResult.unpurged`. */
   readonly unproven?: readonly string[];
 }
 

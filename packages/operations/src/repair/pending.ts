@@ -19,8 +19,8 @@ const DECISION_ROUNDS = 4;
 export interface PendingGroup extends Outcome {
   /** Set for a replica that is far behind. Its log then begins here, and it gets a checkpoint. */
   readonly beginsAt?: number;
-  /** The disks that the plan shuts out, in any group. Absent if Gaios 0.10.0 has made the plan. */
-  readonly shutOut?: readonly string[];
+  /** The disks that the plan shuts out, in any group. */
+  readonly shutOut: readonly string[];
   /** Set if the repaired cluster is a copy. */
   readonly copyId?: number | undefined;
 }
@@ -150,11 +150,8 @@ const checksumOf = (body: Uint8Array): Buffer => {
 const gidOf = (replica: StoredReplica | undefined): number | undefined =>
   replica?.stored && decodeConcluded(replica.stored.meta.configuration)?.configuration.gid;
 
-/** Only in group 0 does a former disk never return. */
 export const shutsOut = (groups: readonly PendingGroup[], storageId: string): boolean =>
-  groups.some(({ groupIdx, shutOut, concluded }) =>
-    (shutOut ?? (groupIdx === 0 ? concluded.configuration.formerDisks : []))?.includes(storageId),
-  );
+  groups.some(({ shutOut }) => shutOut.includes(storageId));
 
 /** Another survivor may have asked just before a disk returned. So this node waits for its decision before it discards the repair. */
 const findReturned = async (

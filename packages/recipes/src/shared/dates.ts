@@ -1,4 +1,4 @@
-/** Dates travel as milliseconds since 1970, because clients of 0.2.0 cannot decode a `Date`. */
+/** Dates travel as milliseconds since 1970, as the recipes store them. */
 
 /** A day in 1973. A lower number is seconds or a duration by mistake, and its key would vanish at once. */
 export const DATE_MIN_MS = 1e11;

@@ -131,7 +131,7 @@ test.each([
   [{ $bytes: 'of a user', more: 1 }, '{"$bytes":"of a user","more":1}'],
   [{ $ref: 1 }, '{"$ref":1}'],
   [[shared, shared], '[{"n":1},{"n":1}]'],
-])('%p has the spelling of 0.2.0, and comes back', (value, json) => {
+])('%p keeps its spelling, and comes back', (value, json) => {
   expect(JSON.stringify(toJson(value))).toBe(json);
   expect(parseArgument(json)).toEqual(value);
 });

@@ -11,7 +11,7 @@ export interface PeerRelease {
    * The hash of the node's own release. Undefined if it runs without the option `machines`.
    */
   readonly hash?: string;
-  /** The API level of that release. Gaios 0.4.0 names none, and has level 1. */
+  /** The API level of that release. Absent: 1. */
   readonly level?: number;
   readonly holdsUpgrades: boolean;
   /** The node's replicas that have not adopted releases, or still have the log from before. */

@@ -3,7 +3,8 @@
  * object holds the machine's state. The code that executes an entry comes from the log.
  */
 
-import { Machine, replicaOf } from '@gaios/machine';
+import { replicaOf } from '@gaios/machine';
+import { Machine } from '@gaios/machine/internal';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { reasonOf, type ServedGroup, type Telemetry } from '@gaios/engine/internal';

@@ -1,6 +1,6 @@
 /** Version 1, which never changes. Locks by name. Each has a line of claims in order of arrival, and the first claim holds it. */
 
-import { Machine } from '@gaios/machine';
+import { Machine } from '@gaios/machine/internal';
 import { reject } from '@gaios/machine/caller';
 import { LOCK_SM_ID } from '../../shared/ids.ts';
 import { reserve } from './capacity.ts';

@@ -1,6 +1,6 @@
 /** Version 1, which never changes. A map from strings to values, with versions, times to live, and its keys in order. */
 
-import { Machine } from '@gaios/machine';
+import { Machine } from '@gaios/machine/internal';
 import { reject } from '@gaios/machine/caller';
 import { MAP_SM_ID } from '../../shared/ids.ts';
 import { reserve } from './capacity.ts';

@@ -1,6 +1,6 @@
 /** Version 1, which never changes. Queues by name. A job is delayed, ready, taken or dead, and leaves only when it is finished or discarded. */
 
-import { Machine } from '@gaios/machine';
+import { Machine } from '@gaios/machine/internal';
 import { reject, type CommandContext } from '@gaios/machine/caller';
 import { QUEUE_SM_ID } from '../../shared/ids.ts';
 import { reserve } from './capacity.ts';
