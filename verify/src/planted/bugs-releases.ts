@@ -346,7 +346,7 @@ export const releaseBugs = {
     'an adoption waits for a replica that has left its group',
     probe('removedReplica'),
     {
-      file: services('previous/adoption'),
+      file: services('classes/adoption'),
       find: 'return !isLeftOut || isExecuting;',
       replace: 'return true;',
     },
@@ -356,7 +356,7 @@ export const releaseBugs = {
     'an adoption ends while a removed replica that has switched is stalled, and keeps its old log',
     probe('stalledRemovedReplica'),
     {
-      file: services('previous/adoption'),
+      file: services('classes/adoption'),
       find: '?? this.#lastHistory;',
       replace: '?? this.#lastHistory.slice(0, 0);',
     },

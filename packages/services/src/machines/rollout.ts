@@ -1,6 +1,6 @@
 /**
  * Puts new code in force for one machine of one group. `Switches` (releases/) does so for a release, and `Upgrades`
- * (previous/) for a class that is not in a release.
+ * (classes/) for a class that is not in a release.
  */
 
 import type { Definition, MachineReplica, MachineStatus } from '@gaios/machine';
