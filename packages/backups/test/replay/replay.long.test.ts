@@ -47,7 +47,7 @@ describe('a machine in memory', () => {
   );
 
   test.each([
-    ['a typed machine', "[Symbol.for('gaios.replica')]: () => ({})"],
+    ['a typed machine', "[Symbol.for('gaios.replica')]: () => ({ collected: () => ({}) })"],
     ['a machine on SQLite', 'migrations: [], read() {}'],
   ])('a module is refused if %s is of a copy of Gaios that is too old', async (_, members) => {
     const module = join(dirname(folder), `old-${members.length}.mjs`);

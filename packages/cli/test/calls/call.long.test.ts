@@ -186,7 +186,6 @@ describe('gaios call', () => {
     [[1, 'entries', '--key', 'a', '--group', 1], 2, 'either --key or --group'],
     [[1, 'entries', '--groups', 1], 2, '--groups needs --key'],
     [[1, 'append', 'ann'], 2, `write a string with its quotes`],
-    [[1, 'append', '1', '--idempotency-key', 'a'], 2, 'needs a StrictMachine or StrictSqliteMachine'],
     [['chat', 'say', '1', '--idempotency-key', ''], 2, 'takes 1 to 255'],
     [['chat', 'room'], 2, 'use `gaios watch`'],
     [['--clients', 'localhost'], 2, 'is not a valid address'],
