@@ -67,17 +67,18 @@ const jobsOn = (Base) =>
 
 const after = (previous) => Object.assign(jobsOn(QueueMachine), { previous, migrate: QueueMachine.migrate });
 
-const OLD_JOBS = [
+/** A receipt of version 1 is the time of its `take`, in microseconds. */
+const oldJobs = ({ cluster }) => [
   ...['old', 'new'].map((body) => ['add', { queue: 'q', body }]),
   ['take', { queue: 'q', visibilityMs: 60_000 }],
-  ['finish', { queue: 'q', receipt: 1 }],
+  ['finish', { queue: 'q', receipt: Math.floor(cluster.clock.wallMs()) * 1_000 }],
 ];
 
 test('a subclass of version 1 keeps its jobs and effects as the previous class of a new one', async () => {
   const Jobs = after(jobsOn(QueueMachineV1));
   const stage = await start({ stateMachines: () => [new Jobs()] });
   const { cluster, run } = stage;
-  await writeOld(stage, Jobs, ...OLD_JOBS);
+  await writeOld(stage, Jobs, ...oldJobs(stage));
   const [queue, hooks] = [new Queue(cluster.node(1), 'q'), []];
   cluster.node(1).perform(Jobs, 'webHook', (body) => void hooks.push(body));
   await run(queue.add('urgent', { priority: 1 }));
@@ -89,7 +90,7 @@ test('a subclass of version 1 keeps its jobs and effects as the previous class o
 test('a subclass that still extends QueueMachine is told of gaios/migrate', async () => {
   const Unchanged = jobsOn(QueueMachine);
   const stage = await start({ stateMachines: () => [new Unchanged()] });
-  await expect(writeOld(stage, Unchanged, ...OLD_JOBS)).rejects.toMatchObject({ code: 'GROUP_STALLED' });
+  await expect(writeOld(stage, Unchanged, ...oldJobs(stage))).rejects.toThrow('from gaios/migrate');
   expect(stage.cluster.node(1).status().groups[0].reason).toContain('from gaios/migrate');
 
   const Next = after(Unchanged);

@@ -48,12 +48,17 @@ test('bytes that are cut or altered never run, even if their hash is cached', ()
 });
 
 test('a stored release finds every name that it could ever import', () => {
-  const names = Object.entries(releaseModules()).map(([entry, exports]) => [entry, Object.keys(exports).toSorted().join(' ')]);
+  const names = Object.entries(releaseModules()).map(([entry, exports]) => [
+    entry,
+    Object.keys(exports).toSorted().join(' '),
+  ]);
   // Logs keep releases for good. Add names here, but never take one out.
   expect(Object.fromEntries(names)).toEqual({
-    gaios: 'CallError GaiosError Machine StrictMachine decodeValue encodeValue errorCodes groupOfKey isRejection printable reject unchecked',
+    gaios:
+      'CallError GaiosError Machine StrictMachine decodeValue encodeValue errorCodes groupOfKey isRejection printable reject unchecked',
     'gaios/sqlite': 'SqliteMachine SqliteStateMachine StrictSqliteMachine settingRows',
-    'gaios/recipes': 'Election LockMachine Locks MapMachine Queue QueueMachine Queues ReplicatedMap StrictLockMachine StrictMapMachine StrictQueueMachine',
+    'gaios/recipes':
+      'Election LockMachine Locks MapMachine Queue QueueMachine Queues ReplicatedMap StrictLockMachine StrictMapMachine StrictQueueMachine',
     'gaios/migrate': 'LockMachineV1 Machine MapMachineV1 QueueMachineV1 SqliteMachine',
   });
 });

@@ -2,7 +2,15 @@
 
 import type { CallError, Client } from '@gaios/client';
 import { decodePayload } from '@gaios/proto';
-import { LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap, type Lock } from '@gaios/recipes';
+import {
+  LockMachine,
+  Locks,
+  MapMachine,
+  Queue,
+  QueueMachine,
+  ReplicatedMap,
+  type Lock,
+} from '@gaios/recipes';
 import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import { Node } from 'gaios';
 import { cutOff, endOf, expectEqual, onCluster } from '../harness/probe.ts';

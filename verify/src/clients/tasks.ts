@@ -2,7 +2,15 @@
 
 import { CallError } from '@gaios/client';
 import { parseCursor } from '@gaios/machine/caller';
-import { LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap, type Caller } from '@gaios/recipes';
+import {
+  LockMachine,
+  Locks,
+  MapMachine,
+  Queue,
+  QueueMachine,
+  ReplicatedMap,
+  type Caller,
+} from '@gaios/recipes';
 import type { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
 import { checkAttachment } from '../harness/attachment-checker.ts';

@@ -51,7 +51,10 @@ describe('a machine in memory', () => {
     ['a machine on SQLite', 'migrations: [], read() {}'],
   ])('a module is refused if %s is of a copy of Gaios that is too old', async (_, members) => {
     const module = join(dirname(folder), `old-${members.length}.mjs`);
-    writeFileSync(module, `export const stateMachines = () => [{ smId: 1, execute() {}, getCheckpointInstanceId: () => 0, ${members} }];`);
+    writeFileSync(
+      module,
+      `export const stateMachines = () => [{ smId: 1, execute() {}, getCheckpointInstanceId: () => 0, ${members} }];`,
+    );
     const { err } = await gaios(['log', 'replay', module, folder]);
     expect(err).toContain('machine 1 uses a copy of gaios that is too old');
   });

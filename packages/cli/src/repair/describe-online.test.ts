@@ -1,7 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { onlinePlanText } from './describe-online.ts';
 
-const group = { groupIdx: 0, voters: 3, votersLeft: 1, keptUpTo: 17, members: [1], removed: [], lastEntries: [] };
+const group = {
+  groupIdx: 0,
+  voters: 3,
+  votersLeft: 1,
+  keptUpTo: 17,
+  members: [1],
+  removed: [],
+  lastEntries: [],
+};
 const plan = { hash: 'abc', survivors: [1], withoutCopy: [], groups: [group] };
 
 test('says nothing of a log archive if there is none', () => {

@@ -5,15 +5,20 @@
  * Both replays switch as early as they can, so that each command meets the data that it met in the cluster.
  */
 
-import { commandsOf, decodeEntry, replicaOf, type CommandEntry, type CommandsEntry, type Definition, type Entry, type Failure, type MachineReplica } from '@gaios/machine';
+import {
+  commandsOf,
+  decodeEntry,
+  replicaOf,
+  type CommandEntry,
+  type CommandsEntry,
+  type Definition,
+  type Entry,
+  type Failure,
+  type MachineReplica,
+} from '@gaios/machine';
 import { NO_OBSERVER, partsOf, rewriteEntry, type Release } from '@gaios/machine/internal';
 import { NO_BYTES, printable, type StateMachine } from '@gaios/sm-base';
-import {
-  thrownText,
-  withReplay,
-  type Operation,
-  type Replay,
-} from '@gaios/backups/restore/internal';
+import { thrownText, withReplay, type Operation, type Replay } from '@gaios/backups/restore/internal';
 import type { Compared, Pair } from './compare.ts';
 import type { GroupCheckOptions } from './deployment.ts';
 import { earlierCommands } from './earlier-commands.ts';
