@@ -53,11 +53,26 @@ test('a later group does not get the object of another one either', async () => 
   const one = new Countdown();
   await start({ voters: 1, stateMachines: (groupIdx) => (groupIdx === 2 ? [] : [one]) });
   await create(1, [1]).catch(() => {});
-  await expect(propose(1, 1)).rejects.toMatchObject({ cause: { message: expect.stringContaining(SHARED) } });
+  await expect(propose(1, 1)).rejects.toThrow(SHARED);
+  // A group that has never run here keeps no other group from starting.
+  await cluster.restart(1);
   await create(2, [1]);
   expect(() => cluster.node(1).addStateMachine(2, one)).toThrow('groups 0 and 2 have the same object');
   await expect(propose(1, 2)).rejects.toMatchObject({ code: 'UNKNOWN_STATE_MACHINE' });
   expect(await propose(1, 0)).toBe(-1);
+});
+
+test('a node does not start with one object for the created groups that it has run', async () => {
+  let one;
+  await start({ stateMachines: () => [one ?? new Countdown()] });
+  await create(1, [1, 2, 3]);
+  await propose(1, 1);
+  await cluster.stop(1);
+  one = new Countdown();
+  await expect(cluster.complete(cluster.boot(1))).rejects.toThrow(SHARED);
+  one = undefined;
+  await cluster.restart(1);
+  expect(await propose(1, 1)).toBe(-2);
 });
 
 test('a class with `static statePerGroup` may serve all groups with one object', async () => {

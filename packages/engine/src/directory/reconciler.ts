@@ -373,7 +373,8 @@ export class GroupReconciler {
       const { kind, life } = bootstrap;
       const facts = { groupIdx, kind };
       const isTyped = cause instanceof GaiosError && cause.code === 'UNKNOWN_KIND';
-      const detail = 'the state machines of the group could not be created';
+      const isRefused = cause instanceof GaiosError && cause.code === 'INVALID_ARGUMENT';
+      const detail = `the state machines of the group could not be created${isRefused ? `: ${cause.message}` : ''}`;
       const error = isTyped ? cause : new GaiosError('GROUP_STOPPED', detail, { facts, cause });
       this.#failed.set(groupIdx, { life, error });
       if (!isShortage(error)) return telemetry.emit('groupStopped', { groupIdx, error });
