@@ -508,11 +508,12 @@ export class GroupState {
 
   get contents(): Contents {
     const { raw } = this.#connection;
+    const order = { sortsCounters: this.#options.steps !== undefined };
     return {
       // `pragma` is refused while a hash is under way.
       schemaVersion: Number(raw.prepare('SELECT * FROM pragma_user_version').pluck().get()),
-      present: () => this.#scan(hashContents(raw)),
-      inCheckpoint: (directory) => hashContentsOfFile(join(directory, CHECKPOINT_FILE)),
+      present: () => this.#scan(hashContents(raw, order)),
+      inCheckpoint: (directory) => hashContentsOfFile(join(directory, CHECKPOINT_FILE), order),
       restInCheckpoint: (directory) => hashRestOfFile(join(directory, CHECKPOINT_FILE)),
     };
   }

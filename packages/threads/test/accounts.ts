@@ -1,4 +1,4 @@
-/** A module for the option `threads`. Its options are the `fee` of a payment, and what a load `loses`. */
+/** A module for the option `threads`. Its options are the `fee` of a payment, a node's `statistics`, and what a load `loses`. */
 
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
@@ -18,6 +18,18 @@ export class Payments extends SqliteStateMachine {
   }
   query(_, { groupIdx }) {
     return this.read(groupIdx, (database) => database.value('SELECT sum(cents) FROM payments'));
+  }
+}
+
+/** Its `stateHash` differs between nodes, as `digest` does if they have run ANALYZE at different times. */
+export class Audited extends Payments {
+  smId = 3;
+  constructor(given) {
+    super(given);
+    this.statistics = given.options.statistics;
+  }
+  stateHash() {
+    return Buffer.from(`${this.statistics}`);
   }
 }
 

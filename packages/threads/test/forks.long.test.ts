@@ -7,7 +7,7 @@ import { directory } from '@gaios/test-harness/temporary-folder';
 import { freePorts } from '../../../test/support/ports.ts';
 import { Node } from '../../node/src/engine.ts';
 
-const [PAYMENTS, ACCOUNT] = [1, 2];
+const [PAYMENTS, ACCOUNT, AUDITED] = [1, 2, 3];
 const module = new URL('accounts.ts', import.meta.url);
 const running = new Map<number, Node>();
 afterEach(async () => {
@@ -47,6 +47,7 @@ const balanceOf = (node: Node, smId: number) =>
 test.each([
   ['a hash', ACCOUNT, 100, false],
   ['the rows of a database', PAYMENTS, 100, false],
+  ['rows that its own hash does not show', AUDITED, 100, false],
   ['the rows in a checkpoint', PAYMENTS, 3_600_000, true],
 ])(
   'a replica that differs in %s loads the state of the others',
@@ -62,6 +63,18 @@ test.each([
   },
   180_000,
 );
+
+test('a database with equal rows passes its trial, whatever its own hash says', async () => {
+  const start = await clusterOf(3, 5_000);
+  const [first] = await Promise.all([1, 2, 3].map((nodeId) => start(nodeId, { fee: 1 })));
+  await first.propose(0, Uint8Array.of(1), AUDITED);
+  await running.get(3)!.readBarrier(0);
+  const third = await start(3, { fee: 1, statistics: 'newer' });
+  const forks = () => third.status().groups[0].forks ?? [];
+  while (!third.readiness().ready && forks().length === 0) await sleep(50);
+  expect(forks()).toEqual([]);
+  expect(await balanceOf(third, AUDITED)).toBe(99);
+}, 180_000);
 
 test('a node whose code cannot load its own snapshot does not serve', async () => {
   const start = await clusterOf(1, 5_000);

@@ -106,8 +106,8 @@ export interface Traits {
   readonly source: string;
   /** The number of `migrations` of a `SqliteStateMachine`, or 0. */
   readonly migrations: number;
-  /** Whether it is a `SqliteStateMachine` without a `stateHash`. On a thread, the hash of its rows takes that place. */
-  readonly hashesRows: boolean;
+  /** Whether it is a `SqliteStateMachine`. On a thread, the hash of its rows takes the place of `stateHash`. */
+  readonly hasRows: boolean;
 }
 
 /** The key under which a machine on a thread has the traits of the user's class. */
@@ -121,7 +121,7 @@ export const traitsOf = (machine: StateMachine): Traits => {
     versionMistake: versionMistakeOf(machine),
     source: String((Object.getPrototypeOf(machine) as object).constructor),
     migrations: Array.isArray(migrations) ? migrations.length : 0,
-    hashesRows: CONTENTS in machine && machine.stateHash === undefined,
+    hasRows: CONTENTS in machine,
   };
 };
 

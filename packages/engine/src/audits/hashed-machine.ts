@@ -66,12 +66,12 @@ export class HashedMachine {
     return `${texts}${SCHEME}/${version}.${this.#schema}`;
   }
 
-  /** A database on a thread is hashed by the user's `stateHash`, if there is one, and so is unlike one on the main thread. */
+  /** Gaios 0.11.0 has hashed the database of a machine on bytes in other ways, and its scheme has no `rows`. */
   get #schema(): string | number {
-    if (!isOnThread(this.machine)) return this.contents?.schemaVersion ?? 0;
-    const { hashesRows, migrations } = traitsOf(this.machine);
-    if (hashesRows) return `rows.${migrations}`;
-    return migrations > 0 ? `thread.${migrations}` : 0;
+    const schemaVersion = this.contents?.schemaVersion;
+    if (this.replica !== undefined) return schemaVersion ?? 0;
+    const { hasRows, migrations } = traitsOf(this.machine);
+    return hasRows ? `rows.${schemaVersion ?? migrations}` : 0;
   }
 
   /**

@@ -21,18 +21,28 @@ const BYTES_PER_WORK = 32;
 
 type Rows = Iterable<readonly SqlValue[]>;
 
-export const hashContents = (database: Database.Database): Hashing => hashRows(userRows(database));
+export interface RowOrder {
+  /**
+   * Whether the counters of AUTOINCREMENT are hashed by name. SQLite has them in the order of their first use, which differs if a
+   * step has filled a table at different places of the log. The steps of a typed machine have fixed places.
+   */
+  readonly sortsCounters: boolean;
+}
+
+export const hashContents = (database: Database.Database, order: RowOrder): Hashing =>
+  hashRows(userRows(database, order));
 
 /** Hashes the user's rows in the database of a checkpoint. Others may read that file at the same time. */
-export const hashContentsOfFile = (path: string): Hashing => inFile(path, userRows);
+export const hashContentsOfFile = (path: string, order: RowOrder): Hashing =>
+  inFile(path, (database) => userRows(database, order));
 
 export const hashRestOfFile = (path: string): Hashing => inFile(path, otherRows);
 
-function* userRows(database: Database.Database): Rows {
+function* userRows(database: Database.Database, { sortsCounters }: RowOrder): Rows {
   for (const table of tablesWithRows(database)) {
     if (OWN.test(table) || STATISTICS.test(table)) continue;
     yield [table];
-    yield* rowsOf(database, table);
+    yield* rowsOf(database, table, sortsCounters && table === 'sqlite_sequence' ? 'name' : undefined);
   }
 }
 

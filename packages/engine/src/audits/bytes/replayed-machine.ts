@@ -18,30 +18,25 @@ export class ReplayedMachine extends HashedMachine {
   comparable(row: HashRow): HashRow {
     const [smId, aspect, scheme, hash] = row;
     if (aspect !== RESULTS) return row;
-    const [revision, version = '', code = '', count] = scheme.split('/');
+    const [revision, version, code = '', count] = scheme.split('/');
     // A thread turns an instance of a class into a plain object.
     if (code.endsWith('.thread') && this.results!.hadInstance) return row;
-    return [smId, aspect, `${revision}/${version.replace(/rows\.|thread\./, '')}/${count}`, hash];
+    return [smId, aspect, `${revision}/${version}/${count}`, hash];
   }
 
   override takeOutcomes(): HashRow[] {
     return super.takeOutcomes().map((row) => this.comparable(row));
   }
 
-  /** The rows of a round that asks for `states`. A database has another hash on a thread, so there may be two. */
+  /** The row of a round that asks for `states`, if the machine can be hashed. */
   async wholeStates(version: number): Promise<HashRow[]> {
     const { machine, groupIdx, smId, scheme, contents } = this;
-    const rowOf = (of: string, hash: string): HashRow => [smId, STATE, `${of}/whole/periodic`, hash];
-    const onThread = (kind: string): string => scheme.replace('.', `.${kind}.`);
+    const rowOf = (hash: string): HashRow[] => [[smId, STATE, `${scheme}/whole/periodic`, hash]];
     try {
-      const rows = contents && (await inSlices(contents.present(), undefined));
-      if (machine.stateHash === undefined)
-        return rows === undefined ? [] : [rowOf(onThread('rows'), short(rows))];
+      if (contents !== undefined) return rowOf(await inSlices(contents.present(), undefined));
+      if (machine.stateHash === undefined) return [];
       const bytes = await whileReadable(machine, () => machine.stateHash?.(groupIdx, UNPAUSED, { version }));
-      const own = short(checkStateHash(bytes, { groupIdx, smId }));
-      if (rows === undefined) return [rowOf(scheme, own)];
-      // Without migrations, the schemes do not tell the two apart.
-      return contents?.schemaVersion === 0 ? [] : [rowOf(scheme, rows), rowOf(onThread('thread'), own)];
+      return rowOf(short(checkStateHash(bytes, { groupIdx, smId })));
     } catch (error) {
       this.hashing.onFailure(error);
       return [];
