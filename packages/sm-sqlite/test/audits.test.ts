@@ -51,7 +51,9 @@ test('a step that fills a new table with AUTOINCREMENT is no fork, wherever it h
   cluster = await TestCluster.start({
     stateMachines: (_groupIdx, nodeId) => {
       machines.get(nodeId)?.close();
-      return [machines.set(nodeId, new Numbers({ directory: folders.get(nodeId)! }, [...steps])).get(nodeId)!];
+      return [
+        machines.set(nodeId, new Numbers({ directory: folders.get(nodeId)! }, [...steps])).get(nodeId)!,
+      ];
     },
   });
   await cluster.complete(cluster.node(1).propose(0, bytes('add key 1'), SM_ID));

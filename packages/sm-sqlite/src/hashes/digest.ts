@@ -59,7 +59,11 @@ const hasRows = ({ type, sql }: SchemaObject): boolean => type === 'table' && !/
  * A virtual column may throw for a row that is older than the column. It does so on all replicas, and then the table is
  * read again without its virtual columns.
  */
-export function* rowsOf(database: Database.Database, table: string, order = orderOf(database, table)): Iterable<readonly SqlValue[]> {
+export function* rowsOf(
+  database: Database.Database,
+  table: string,
+  order = orderOf(database, table),
+): Iterable<readonly SqlValue[]> {
   const select = (columns: string): Iterable<readonly SqlValue[]> => {
     const sql = `SELECT ${columns} FROM ${quoted(table)} ORDER BY ${order}`;
     // With bigints, 1 and 1.0 differ, and no digits are lost.
