@@ -120,6 +120,18 @@ needs('/proc')(
   30_000,
 );
 
+needs('/proc')(
+  'a folder opens after a crash although a thread of this process has the number of the dead one',
+  async () => {
+    await use();
+    const thread = fs.readdirSync('/proc/self/task').find((id) => Number(id) !== process.pid);
+    fs.writeFileSync(join(folder, 'gaios.pid'), `${thread}\n`);
+    const storage = await open();
+    expect(fs.readFileSync(join(folder, 'gaios.pid'), 'utf8')).toBe(`${process.pid}\n`);
+    await storage.close();
+  },
+);
+
 needs('root')(
   'a file or folder that may not be written is named',
   async () => {

@@ -41,7 +41,7 @@ export class FolderLock {
     try {
       database = lockFile(paths.lock);
       const pid = readPid(paths.pid);
-      if (pid !== undefined && pid !== process.pid && hasOpen(pid, paths.lock)) throw lockedBy(paths);
+      if (pid !== undefined && !isOfThisProcess(pid) && hasOpen(pid, paths.lock)) throw lockedBy(paths);
       writeFileSync(paths.pid, `${process.pid}\n`);
     } catch (error) {
       database?.close();
@@ -102,6 +102,11 @@ function holderOf(pid: number | undefined, lock: string): string {
   // Each container numbers its processes from 1.
   const isOwn = !existsSync('/proc/self/fd') || hasOpen('self', lock);
   return isOwn ? 'this process' : `process ${pid} of another container or host`;
+}
+
+/** A thread is numbered like a process, and shows the files of its process. So it may seem to be a holder that has died. */
+function isOfThisProcess(pid: number): boolean {
+  return pid === process.pid || existsSync(`/proc/self/task/${pid}`);
 }
 
 /** Whether a process has this file open. Also false if the system cannot tell; the lock itself is enough then. */
