@@ -39,13 +39,25 @@ const code = (checkout, edits, env = {}) => {
 };
 const HELD = { GAIOS_HOLD_UPGRADES: 'true' };
 
+/** On a busy computer, a node may count as down for a moment. The command then changes nothing, and says to repeat it. */
+const skip = async (served) => {
+  let out;
+  await until('every node can be asked', async () => {
+    out = await served.admin(['machine', 'skip']).catch((error) => {
+      if (!error.message.includes('cannot be asked')) throw error;
+    });
+    return out !== undefined;
+  });
+  return out;
+};
+
 const skipOverflow = async (served, client) => {
   const nester = client.machine(5, { groupIdx: 1 });
   const once = { idempotencyKey: randomUUID() };
   // As with a real operator, the skip comes only after the client has given up.
   await expect(nester.nest(-1, once)).rejects.toMatchObject({ code: 'GROUP_STALLED' });
   await served.untilStatus('the handler is given up', ({ groups }) => groups[1].givenUp?.length > 0);
-  expect(await served.admin(['machine', 'skip'])).toContain('skipped the command Nester.nest');
+  expect(await skip(served)).toContain('skipped the command Nester.nest');
   await served.untilStatus('the stall has ended', ({ groups }) => groups[1].stall === undefined);
   await expect(nester.nest(-1, once)).rejects.toMatchObject({ code: 'COMMAND_FAILED' });
   expect(await nester.nest(3)).toBe(3);

@@ -1,7 +1,7 @@
 /** The simulator runs users' strict machines, deploys their versions, and finds their mistakes. */
 
 import { randomUUID } from 'node:crypto';
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { simulate } from '@gaios/testkit/sim';
 import { reject, StrictMachine } from 'gaios';

@@ -41,8 +41,12 @@ const small = {
 describe('mistakes', () => {
   test('a field outside the state, also a private one', async () => {
     class Forgetful extends Counter {
-      #calls = 0;
-      override add = this.command(z.int(), () => ++this.#calls);
+      // A second run on the same state gives the same result, so only a restart shows the field.
+      #first: number | undefined;
+      override add = this.command(z.int(), (amount) => {
+        this.state.total += amount;
+        return (this.#first ??= this.state.total);
+      });
     }
     const run = simulate({ ...small, mix: 'default', machines: [Forgetful], clients: [add] });
     await expect(run).rejects.toThrow(/after a restart.* the command add[^]*outside the saved state/);
@@ -50,10 +54,14 @@ describe('mistakes', () => {
 
   test('a field outside the database', async () => {
     class Forgetful extends Rows {
-      #calls = 0;
-      override add = this.command(z.int(), () => ++this.#calls);
+      #first: number | undefined;
+      override add = this.command(z.int(), (amount) => {
+        const { lastInsertRowid } = this.database.run('INSERT INTO amounts VALUES (?)', amount);
+        this.#first ??= Number(lastInsertRowid);
+        this.database.run('UPDATE amounts SET amount = ? WHERE rowid = ?', this.#first, lastInsertRowid);
+      });
     }
-    const run = simulate({ ...small, mix: 'default', machines: [Forgetful], clients: [add] });
+    const run = simulate({ ...small, nodes: 1, mix: 'default', machines: [Forgetful], clients: [add] });
     await expect(run).rejects.toThrow(/after a restart.* the command add/);
   });
 

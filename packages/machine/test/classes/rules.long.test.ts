@@ -1,11 +1,14 @@
-/** Random logs give the same replies, handler calls and contents in both stores as in a naive twin. */
+/** Random logs of the old classes give the same replies, handler calls and contents in both stores as in a naive twin. */
 
 import { encodeEntry, nonceOf, replicaOf } from '@gaios/machine';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { decodeValue, encodeValue, unchecked } from '../../../node/src/index.ts';
-import { MemoryList, newFolder, range, SqliteList } from '@gaios/test-harness/kinds';
+import { Machine, SqliteMachine } from '../../../node/src/migrate.ts';
+import { memoryListOn, newFolder, range, sqliteListOn } from '@gaios/test-harness/kinds';
 import { Twin } from './twin.ts';
+
+const [MemoryList, SqliteList] = [memoryListOn(Machine), sqliteListOn(SqliteMachine)];
 
 /** A machine whose commands and timers do what their argument lists. */
 const scripted = (Base, trace) => {
