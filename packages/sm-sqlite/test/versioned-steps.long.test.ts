@@ -142,6 +142,27 @@ test('a version whose step fails is held back, and the group goes on', async () 
   expect(await sums()).toEqual([42, 42, 42]);
 });
 
+test.each([
+  ['corrected', Doubling, 21],
+  ['removed', pricesWith(2), 11],
+])('a failing step that is %s node by node stalls no node that still has it', async (_, Mended, sum) => {
+  await start();
+  await add(10);
+  const Failing = pricesWith(2, { version: 2, step: 'UPDATE prices SET amount = NULL' });
+  for (const nodeId of [1, 2, 3]) await deploy(nodeId, Failing);
+  for (const nodeId of [1, 2]) {
+    await deploy(nodeId, Mended);
+    const leader = cluster.leaderOf(0);
+    if (leader.nodeId !== nodeId) await cluster.complete(leader.transferMaster(0, nodeId));
+    await cluster.advance(10_000);
+    expect([inForce(), await sums()]).toEqual([1, [10, 10, 10]]);
+  }
+  await deploy(3, Mended);
+  await untilVersion(2);
+  await add(1);
+  expect(await sums()).toEqual([sum, sum, sum]);
+});
+
 test('a step without a version is refused at the start, and the old code runs again', async () => {
   await start();
   await add(10);

@@ -13,9 +13,13 @@ export interface DeclaredSteps {
   readonly steps: number;
 }
 
+/** For each version that steps name, a hash of their text. */
+export type StepHashes = readonly (readonly [version: number, hash: string])[];
+
 export interface Migrations {
   /** For each step, the version with which it runs. 1: it runs when the database is opened. */
   readonly versions: readonly number[];
+  readonly hashes: StepHashes;
   /** Runs the missing steps of the version in force. Throws if the steps do not fit the log. */
   run(groupIdx: number, declared: DeclaredSteps): void | Promise<void>;
   /** Runs the missing steps up to this version, and rolls them back. Throws what they throw. */
@@ -37,3 +41,10 @@ export const stepsUnder = (versions: readonly number[], version: number): number
 /** How many steps there are up to the last one that names this version or an earlier one. */
 export const stepsOfVersion = (versions: readonly number[], version: number): number =>
   versions.findLastIndex((each) => each > 1 && each <= version) + 1;
+
+/** The first version beyond `inForce` for which two nodes have different steps, or Infinity. */
+export const firstOtherSteps = (own: StepHashes, other: StepHashes, inForce: number): number => {
+  const [ours, theirs] = [new Map(own), new Map(other)];
+  const versions = [...ours.keys(), ...theirs.keys()];
+  return Math.min(...versions.filter((each) => each > inForce && ours.get(each) !== theirs.get(each)));
+};

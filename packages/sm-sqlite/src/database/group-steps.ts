@@ -7,7 +7,7 @@
 import type Database from 'better-sqlite3';
 import { featuresOf, invalid } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { stepsOfVersion, stepsUnder, type DeclaredSteps } from '@gaios/sm-base/internal';
+import { stepsOfVersion, stepsUnder, type DeclaredSteps, type StepHashes } from '@gaios/sm-base/internal';
 
 import { toGaiosError, type Facts } from '../base/errors.ts';
 import type { Migration } from '../base/machine-database.ts';
@@ -15,6 +15,7 @@ import type { ResultOptions } from '../base/safe-integers.ts';
 import type { Summary } from '../sql/summary.ts';
 import { MigrationSteps } from '../tables/migration-steps.ts';
 import { EARLIER, isUnsafeAfter, rowStepError, RowSteps, type RowStep } from '../tables/row-steps.ts';
+import { hashOf } from '../tables/step-record.ts';
 import { PositionRow } from './position.ts';
 import { stepsDone } from './schema.ts';
 import type { OpenDatabase } from './statements.ts';
@@ -58,6 +59,13 @@ export const versionsOfSteps = (
       throw invalid(`${name} would never run: write \`static version = ${version}\` in the class`);
     return (last = version);
   });
+};
+
+export const hashesOfSteps = (migrations: readonly (Migration | VersionedMigration)[]): StepHashes => {
+  const texts = new Map<number, string>();
+  for (const { version, step } of migrations.filter(isVersioned))
+    texts.set(version, `${texts.get(version) ?? ''}\0${String(step)}`);
+  return Array.from(texts, ([version, text]) => [version, hashOf(text)]);
 };
 
 export class GroupSteps {

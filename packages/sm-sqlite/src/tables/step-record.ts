@@ -8,7 +8,7 @@ import type { Migration } from '../base/machine-database.ts';
 const HASH_LENGTH = 8;
 
 /** The layout does not count. */
-const hashOf = (text: string): string =>
+export const hashOf = (text: string): string =>
   createHash('sha256').update(text.replace(/\s+/g, '')).digest('hex').slice(0, HASH_LENGTH);
 
 /** For a class. The text of a function differs between its builds. */
