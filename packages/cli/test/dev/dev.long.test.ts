@@ -281,6 +281,21 @@ test('with authenticate, gaios call gets in by the variables that the command pr
   expect(await call({ GAIOS_CLIENTS: printed.GAIOS_CLIENTS })).toContain('refused this client');
 });
 
+test('with authorize, a flag opens the counters of the map', async () => {
+  project.write(
+    'machines.ts',
+    `export { MapMachine } from ${JSON.stringify(new URL('../../../recipes/dist/index.js', import.meta.url))};
+export const authorize = () => true;`,
+  );
+  await project.start('--clients-counters-and-expiry');
+  const [, addresses] = /export GAIOS_CLIENTS=(.*)/.exec(project.process.out);
+  const command = new ServerProcess([...GAIOS, 'call', 'map', 'incrementCount', '{"key":"visits"}'], {
+    GAIOS_CLIENTS: addresses,
+  });
+  await command.ended;
+  expect([command.err, JSON.parse(command.out).count]).toEqual(['', 1]);
+});
+
 /** The ports that the system gives to other programs. On Linux, so many attempts almost surely meet one of nine free ports. */
 const portsOnOffer = async (): Promise<Set<number>> => {
   const ports = new Set<number>();
