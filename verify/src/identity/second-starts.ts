@@ -55,7 +55,12 @@ export const repairedClone = async (estate: Estate): Promise<void> => {
   const { hash } = await estate.complete('the repair is planned', repair.plan());
   await estate.complete('the repair is pending', repair.apply(hash, false));
   clone.restart();
-  await estate.until('the clone serves', () => clone.serves);
+  await estate.until('the clone serves', () => clone.serves && clone.node!.isMaster(0));
+  // A master of the history that the clone lacks may have any of its instances as its version.
+  const { version } = clone.node!.getMasterWithVersion(0);
+  const lost = Math.max(...others.map(({ node }) => node!.status().groups[0]!.executedUpTo));
+  if (version <= lost)
+    violated('masters', `${clone.name} is master in version ${version}, but its repair has lost instances up to ${lost}`);
   clone.moveTo(MAIN);
   await estate.until('production has met the clone', () =>
     others.every(({ notices }) => notices.includes(`node ${nodeId} refuses this node`)),

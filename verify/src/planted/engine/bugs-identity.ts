@@ -87,6 +87,13 @@ export const identityBugs = {
     'return { ...affiliation, copyId };',
     'return { ...affiliation, copyId, repairedIds };',
   ),
+  'master-version-repeated': by(
+    'repaired clone',
+    'after a repair, the version of a master is still the instance of its record',
+    engine('group/replica-options'),
+    'group.view.configuration.formerEras !== undefined;',
+    'group.view.configuration.formerEras?.length === 0;',
+  ),
   'rolled-back-node-votes': by(
     'rolled-back majority',
     'a node that was shown its rollback goes on with the peers that do not know',
