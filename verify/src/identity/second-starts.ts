@@ -60,7 +60,10 @@ export const repairedClone = async (estate: Estate): Promise<void> => {
   const { version } = clone.node!.getMasterWithVersion(0);
   const lost = Math.max(...others.map(({ node }) => node!.status().groups[0]!.executedUpTo));
   if (version <= lost)
-    violated('masters', `${clone.name} is master in version ${version}, but its repair has lost instances up to ${lost}`);
+    violated(
+      'masters',
+      `${clone.name} is master in version ${version}, but its repair has lost instances up to ${lost}`,
+    );
   clone.moveTo(MAIN);
   await estate.until('production has met the clone', () =>
     others.every(({ notices }) => notices.includes(`node ${nodeId} refuses this node`)),

@@ -48,7 +48,9 @@ export const registerDev: Register = (parent, io) => {
     )
     .option('--partial', 'accept a backup that lacks groups');
   const args = withSettings(withFetching(command), ({ key }) =>
-    ['groupCount', 'logLevel', 'clients.origins', 'clients.countersAndExpiry', 'performEffects'].includes(key),
+    ['groupCount', 'logLevel', 'clients.origins', 'clients.countersAndExpiry', 'performEffects'].includes(
+      key,
+    ),
   );
   const run = async (path: string | undefined, flags: Flags, ports: ReservedPorts): Promise<void> => {
     const { fromBackup } = flags;
