@@ -62,6 +62,16 @@ const REFUSED = Object.entries({
   'an index of old texts': [
     "CREATE VIRTUAL TABLE f USING fts5(text, content = 'done'); INSERT INTO f (f) VALUES ('rebuild')",
   ],
+  'an index of old texts in FTS4': [
+    `CREATE VIRTUAL TABLE f USING "FTS4"(text, CONTENT=done); INSERT INTO f (f) VALUES ('rebuild')`,
+  ],
+  'an index of old texts, with a shortened option': [
+    "CREATE VIRTUAL TABLE f USING fts5(text, cont = [done]); INSERT INTO f (f) VALUES ('rebuild')",
+  ],
+  'the words of an index of old texts': [
+    "CREATE VIRTUAL TABLE f USING fts5(text, content = 'done'); CREATE VIRTUAL TABLE v USING fts5vocab(f, row)",
+    'CREATE TABLE words AS SELECT term FROM v',
+  ],
   'a function that finds no row yet': [
     (database) => database.all('SELECT id FROM parents').forEach(() => database.run('DELETE FROM done')),
   ],
@@ -116,6 +126,11 @@ test.each(
        CREATE TRIGGER b AFTER DELETE ON n BEGIN DELETE FROM parents; END`,
     ],
     'a full-text table of its own': ["CREATE VIRTUAL TABLE f USING fts5(body); INSERT INTO f VALUES ('a')"],
+    'virtual tables with columns that are named like old tables': [
+      "CREATE VIRTUAL TABLE f USING fts5(content, numbers); INSERT INTO f (f, rank) VALUES ('automerge', 8)",
+      "CREATE VIRTUAL TABLE g USING fts4(done, totals, notindexed=done); INSERT INTO g VALUES ('a', 'b')",
+      'CREATE VIRTUAL TABLE r USING rtree(id, parents, children); INSERT INTO r VALUES (1, 2, 3)',
+    ],
     'new names, and what is no longer used': [
       'ALTER TABLE done RENAME COLUMN at TO at_ms; ALTER TABLE done DROP COLUMN text',
       'DROP TABLE children; DROP TABLE parents; DROP TABLE IF EXISTS never',

@@ -82,9 +82,7 @@ export class RowSteps {
     if (verb === 'alter') return this.#alter(name, tokens);
     // With IF NOT EXISTS, nothing happens.
     if (this.#created.has(name)) return undefined;
-    // The arguments of a module name tables in any way, as in `content = 'notes'`.
-    if (keywordAt(tokens, 1) === 'virtual')
-      this.#reaches.set(name, this.#oldest(tokens.map(({ text }) => text))[0]);
+    if (keywordAt(tokens, 1) === 'virtual') this.#reaches.set(name, this.#oldest(tablesOfModule(tokens))[0]);
     this.#created.set(name, index);
     return isOfQuery && usedAge < index ? uses : this.#take(name);
   }
@@ -146,6 +144,18 @@ export class RowSteps {
 
 /** The age of the oldest table that a statement concerns, if there is one, and what the statement does. */
 type Effect = readonly [createdIn: number | undefined, does: string] | undefined;
+
+/** The modules whose arguments are columns and options. */
+const WITH_COLUMNS = new Set(['fts3', 'fts4', 'fts5', 'rtree', 'rtree_i32', 'geopoly']);
+
+/** The tables that a CREATE VIRTUAL TABLE may refer to. Any argument of another module may name one, as in `fts5vocab`. */
+const tablesOfModule = (tokens: readonly Token[]): string[] => {
+  const using = tokens.findIndex((_, at) => keywordAt(tokens, at) === 'using');
+  const [module = '', ...words] = tokens.slice(using + 1).map(({ text }) => text);
+  if (!WITH_COLUMNS.has(module)) return words;
+  // FTS5 also takes the first letters of an option's name.
+  return words.filter((_, at) => words[at - 1] === '=' && 'content'.startsWith(words[at - 2] ?? ''));
+};
 
 /** The name at this index, without `main.`, and the index after it. */
 const nameAt = (tokens: readonly Token[], index: number): { name: string; end: number } => {
