@@ -1,5 +1,7 @@
 /** All probes. A probe throws if its rule is broken. To add some, spread another table into this one. */
 
+import { copyProbes } from './bytes/copy-probes.ts';
+import { loadProbes } from './bytes/load-probes.ts';
 import { byteProbes } from './bytes/probes.ts';
 import { stepProbes } from './bytes/step-probes.ts';
 import { keyProbes } from './callers/key-probes.ts';
@@ -22,6 +24,7 @@ import { strictNodeProbes } from './strict/node-probes.ts';
 import { strictReplicaProbes } from './strict/replica-probes.ts';
 import { sqliteProbes } from './strict/sqlite-probes.ts';
 import { threadProbes } from './trouble/thread-probes.ts';
+import { valueTypeProbes } from './versions/value-type-probes.ts';
 
 export const probes = {
   ...replicaProbes,
@@ -46,6 +49,9 @@ export const probes = {
   ...orderProbes,
   ...threadProbes,
   ...stepProbes,
+  ...copyProbes,
+  ...loadProbes,
+  ...valueTypeProbes,
 } as const;
 
 export type ProbeName = keyof typeof probes;

@@ -5,6 +5,7 @@
 
 import {
   bug,
+  checkpoint,
   core,
   engine,
   oneVoter,
@@ -15,6 +16,8 @@ import {
   threeVoters,
   type PlantedBug,
 } from './bug.ts';
+
+const STATE_MACHINE = 'packages/sm-base/src/state-machine.ts';
 
 /** Machines of all nodes throw halfway, before and after the first checkpoint. */
 const throwing = scheduled(
@@ -35,6 +38,51 @@ export const executionBugs = {
     find: "if (state === 'dirty') await this.#emptyUnlessLoaded(machine, from, slices);",
     replace:
       "if (state === 'dirty' && from !== undefined) await this.#emptyUnlessLoaded(machine, from, slices);",
+  }),
+  'false-load-succeeds': bug('state', 'a load that returns false counts as done', probe('failedLoads'), {
+    file: STATE_MACHINE,
+    find: 'result === false || (',
+    replace: '(',
+  }),
+  'negative-load-succeeds': bug('state', 'a load that returns -1 counts as done', probe('failedLoads'), {
+    file: STATE_MACHINE,
+    find: " || (typeof result === 'number' && result < 0)",
+    replace: '',
+  }),
+  'load-of-files-unchecked': bug(
+    'state',
+    'the result of loadCheckpointState is ignored',
+    probe('failedLoads'),
+    {
+      file: checkpoint('creation/loader'),
+      find: "checkLoadResult(result, 'loadCheckpointState',",
+      replace: "checkLoadResult(undefined, 'loadCheckpointState',",
+    },
+  ),
+  'value-not-copied': bug(
+    'state',
+    'a caller can change a value that it has proposed',
+    probe('copiedValues'),
+    {
+      file: engine('runtime/own-values'),
+      find: '= Buffer.from(value);',
+      replace: '= value;',
+    },
+  ),
+  'result-not-copied': bug(
+    'state',
+    'the result of a proposal is a part of the state',
+    probe('copiedResults'),
+    {
+      file: engine('execution/executor'),
+      find: 'resultForCaller(machines.get(smId), result)',
+      replace: 'resultForCaller(machines.get(0), result)',
+    },
+  ),
+  'read-not-copied': bug('state', 'the result of a read is a part of the state', probe('copiedResults'), {
+    file: engine('execution/queries'),
+    find: 'resultForCaller(machine, result)',
+    replace: 'result',
   }),
   'executed-out-of-order': {
     rule: '6',
@@ -284,6 +332,36 @@ export const executionBugs = {
       file: engine('request-ids/silent-clients'),
       find: 'Math.min(nowMs - this.#tickMs, TICK_MS)',
       replace: 'nowMs - this.#tickMs',
+    },
+  ),
+  'full-table-takes-client': bug(
+    'once',
+    'a group at its limit executes the request of a new client',
+    probe('requestIdsFull'),
+    {
+      file: engine('request-ids/request-table'),
+      find: '>= this.#silentMax &&',
+      replace: '> this.#silentMax &&',
+    },
+  ),
+  'full-table-refuses-all': bug(
+    'once',
+    'a group at its limit refuses the clients that it knows',
+    probe('requestIdsFull'),
+    {
+      file: engine('request-ids/request-table'),
+      find: 'this.#rowOf(clientId) === undefined;',
+      replace: 'this.#silentRow(clientId) === undefined;',
+    },
+  ),
+  'full-table-forgets': bug(
+    'once',
+    'a group at its limit forgets clients to make room',
+    probe('requestIdsFull'),
+    {
+      file: engine('request-ids/request-table'),
+      find: 'if (this.#silent?.size === 0)',
+      replace: 'if (this.#silent?.size === 0 || this.#silent?.size === this.#silentMax)',
     },
   ),
   'ended-session-repeats': bug(

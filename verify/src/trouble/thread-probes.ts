@@ -1,64 +1,17 @@
 /**
  * Rules of `handlerLimitMs` on threads, each with one fixed schedule. The simulator has no threads, so the real pool and the real
- * `WorkerSide` run on this one, on virtual time. A worker that is blocked gets no messages.
+ * `WorkerSide` run on this one, on virtual time.
  */
 
-import { EventEmitter } from 'node:events';
 import { OPEN_GROUP, StateMachine } from '@gaios/sm-base';
 import { VirtualClock } from '@gaios/testkit';
-import { systemClock, ThreadPool, WorkerSide, type WorkerData } from 'gaios/internal';
+import { systemClock, ThreadPool } from 'gaios/internal';
 import { endOf, expectEqual } from '../harness/probe.ts';
+import { SimulatedWorker } from '../harness/simulated-worker.ts';
 
 const LIMIT_MS = 1_000;
 /** The value of an operation that never ends, and in which its thread cannot exit. Other values are hundredths of the limit. */
 const STUCK = 255;
-
-class SimulatedWorker extends EventEmitter {
-  readonly #clock: VirtualClock;
-  readonly #inbox: unknown[] = [];
-  #receive = (_message: never): void => {};
-  #state: 'free' | 'blocked' | 'stuck' | 'ended' = 'free';
-
-  constructor(clock: VirtualClock, data: WorkerData) {
-    super();
-    this.#clock = clock;
-    const port = {
-      postMessage: (message: unknown) => clock.defer(() => this.emit('message', message)),
-      on: (_event: string, receive: (message: never) => void) => (this.#receive = receive),
-    };
-    const make = (): StateMachine[] => [new Blocking(this)];
-    void new WorkerSide(port, { make }, { ...data, hasLimit: false });
-  }
-
-  postMessage(message: unknown): void {
-    this.#inbox.push(message);
-    this.#clock.defer(() => this.#deliver());
-  }
-
-  terminate(): void {
-    if (this.#state === 'stuck') return;
-    this.#state = 'ended';
-    this.#clock.defer(() => this.emit('exit', 1));
-  }
-
-  block(ms: number): Promise<void> {
-    this.#state = ms === Infinity ? 'stuck' : 'blocked';
-    return new Promise((resolve) => {
-      this.#clock.setTimer(ms, () => {
-        if (this.#state !== 'blocked') return;
-        this.#state = 'free';
-        resolve();
-        this.#clock.defer(() => this.#deliver());
-      });
-    });
-  }
-
-  #deliver(): void {
-    if (this.#state !== 'free' || this.#inbox.length === 0) return;
-    this.#receive(this.#inbox.shift() as never);
-    this.#clock.defer(() => this.#deliver());
-  }
-}
 
 class Blocking extends StateMachine<number> {
   readonly smId = 1;
@@ -90,7 +43,7 @@ class Threads {
     dataDir: undefined,
     telemetry: { log: (level: string) => level === 'error' && this.ends++ } as never,
     limitMs: () => LIMIT_MS,
-    startWorker: (data) => new SimulatedWorker(this.clock, data) as never,
+    startWorker: (data) => new SimulatedWorker(this.clock, data, (worker) => [new Blocking(worker)]) as never,
   });
   readonly #machines = new Map<number, StateMachine>();
 

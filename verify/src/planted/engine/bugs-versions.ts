@@ -1,6 +1,6 @@
 /** Planted bugs in the versions of machines on bytes (docs/internals/invariants.md, "Versions of a StateMachine"). */
 
-import { bug, engine, probe, services, type ByVersions, type PlantedBug } from '../bug.ts';
+import { bug, engine, probe, services, threads, type ByVersions, type PlantedBug } from '../bug.ts';
 
 const deployment: ByVersions = { by: 'versions', given: { voters: 3, learners: 0, spares: 0, groups: 1 } };
 const upgrade: ByVersions = { ...deployment, name: 'upgrade' };
@@ -79,4 +79,19 @@ export const versionBugs = {
       replace: 'group.refusal(true) === undefined && this.#awaited(group).length <= 1',
     },
   ),
+  'old-value-changes-type': bug(
+    'versions',
+    'a thread gets an old value as a plain Uint8Array',
+    probe('valueTypes'),
+    {
+      file: threads('thread-machine'),
+      find: 'return asBuffer(value);',
+      replace: 'return new Uint8Array(asBuffer(value));',
+    },
+  ),
+  'new-value-keeps-old-type': bug('versions', 'a thread gets a new value as a Buffer', probe('valueTypes'), {
+    file: 'packages/sm-base/src/state-machine.ts',
+    find: 'if (clusterVersion !== 1) return value;',
+    replace: 'if (clusterVersion === undefined) return value;',
+  }),
 } as const satisfies Readonly<Record<string, PlantedBug>>;
