@@ -52,7 +52,7 @@ test('one object for several groups is refused before any machine is opened', as
 test('a later group does not get the object of another one either', async () => {
   const one = new Countdown();
   await start({ voters: 1, stateMachines: (groupIdx) => (groupIdx === 2 ? [] : [one]) });
-  await create(1, [1]).catch(() => {});
+  await expect(create(1, [1])).rejects.toThrow('although its voters are up');
   await expect(propose(1, 1)).rejects.toThrow(SHARED);
   // A group that has never run here keeps no other group from starting.
   await cluster.restart(1);

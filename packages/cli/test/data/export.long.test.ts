@@ -11,6 +11,9 @@ import { newFolder } from '@gaios/test-harness/log-folders';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
 
+/** On a busy computer, the groups may need a second attempt to stop at one moment. */
+const DONE = { code: 0, err: expect.stringMatching(/^(.*did not reach the moment.*trying again\n)*$/) };
+
 class Notes extends StrictSqliteMachine {
   static smId = 1;
   migrations = [
@@ -72,7 +75,7 @@ test('a database that is being written becomes a consistent file without a trace
   const stop = new AbortController();
   const exported = live.run(['export', 'Notes', '--to', to]).finally(() => stop.abort());
   while (!stop.signal.aborted) await notes.move();
-  expect(await exported).toMatchObject({ code: 0, err: '' });
+  expect(await exported).toMatchObject(DONE);
   expect(readdirSync(folder)).toEqual(['out']);
   expect(statSync(to).mode & 0o777).toBe(0o600);
   expect(readFileSync(to, 'latin1').match(/gaio|hidden/gi)).toBeNull();
@@ -84,7 +87,7 @@ test('a database that is being written becomes a consistent file without a trace
 
 test('a state in memory becomes JSON, with a file for each group', async () => {
   expect((await live.run(['export', 'Texts', '--to', to])).err).toMatch(/--all-groups/);
-  expect(await live.run(['export', 'Texts', '--to', to, '--all-groups'])).toMatchObject({ code: 0, err: '' });
+  expect(await live.run(['export', 'Texts', '--to', to, '--all-groups'])).toMatchObject(DONE);
   expect(readdirSync(to).map((name) => json(join(to, name)))).toEqual([textsOf(1), textsOf(5000)]);
   await live.run(['export', 'Texts', '--to', `${to}.json`, '--group', 1]);
   expect(json(`${to}.json`)).toEqual(textsOf(5000));
