@@ -6,6 +6,9 @@ settings:
 
 catalogs:
   default:
+    '@exodus/bytes':
+      specifier: ^1.16.0
+      version: 1.16.0
     age-encryption:
       specifier: ^0.3.1
       version: 0.3.1
@@ -60,6 +63,9 @@ importers:
 
   .:
     dependencies:
+      '@exodus/bytes':
+        specifier: ^1.16.0
+        version: 1.16.0(@noble/hashes@2.5.1)
       age-encryption:
         specifier: ^0.3.1
         version: 0.3.1
@@ -549,6 +555,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.5.1)
       '@gaios/autopilot':
         specifier: workspace:*
         version: link:../autopilot
@@ -828,6 +837,9 @@ importers:
 
   packages/operations:
     dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.5.1)
       '@gaios/autopilot':
         specifier: workspace:*
         version: link:../autopilot
@@ -900,6 +912,9 @@ importers:
 
   packages/releases:
     dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.5.1)
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -1960,6 +1975,15 @@ packages:
     engines: {node: '>=18'}
     cpu: [x64]
     os: [win32]
+
+  '@exodus/bytes@1.16.0':
+    resolution: {integrity: sha512-IcpW84uEn3N7ETtNZMlxKhfl6Pec8rUNGOTBtWbK1FKhJxIFAptZyVrvVRVBimAJxJCgc3PxepxkdWWG4DVzfA==}
+    engines: {node: ^20.19.0 || ^22.12.0 || >=24.0.0}
+    peerDependencies:
+      '@noble/hashes': ^1.8.0 || ^2.0.0
+    peerDependenciesMeta:
+      '@noble/hashes':
+        optional: true
 
   '@fast-check/jest@2.3.0':
     resolution: {integrity: sha512-JBh3xE686u0vkYOLcWeQfrdJBZbfF7eHsEIidtHSuxyYWQC6ZqLgtdAe1Q6pdHAiRha8rI9dAyla5FPcM9HyCw==}
@@ -6001,6 +6025,10 @@ snapshots:
 
   '@esbuild/win32-x64@0.28.2':
     optional: true
+
+  '@exodus/bytes@1.16.0(@noble/hashes@2.5.1)':
+    optionalDependencies:
+      '@noble/hashes': 2.5.1
 
   '@fast-check/jest@2.3.0(@jest/expect@30.5.2(supports-color@8.1.1))(@jest/globals@30.5.2(supports-color@8.1.1))':
     dependencies:

@@ -2,10 +2,11 @@
  * `@gaios/operations/client/internal`: what a client of the admin port needs to ask a node, and to sum up its answers.
  * Nothing here may import the engine, so that commands such as `gaios status` start quickly.
  */
-export { proveRequest } from './admin/access/proof.ts';
+export { proveRequest, SECRET_BYTES_MIN } from './admin/access/proof.ts';
 export { PROGRESS_HEADER } from './api/progress-header.ts';
 export { PURGE_DEFAULTS } from './api/purge-defaults.ts';
 export { quantity } from './config/quantities.ts';
+export { secretOf } from './config/secret.ts';
 export { archiveProblems, encryptionProblems, summarizeBackups } from './console/backups.ts';
 export { summarizeMachines } from './console/machines.ts';
 export { costText, summarizeReleases } from './console/releases.ts';

@@ -1,7 +1,9 @@
 /** Options of all commands for live nodes: the admin ports to ask, and the credentials. */
 
+import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
-import { cleanPem, isSameAddress, trimSecret } from '@gaios/sm-base';
+import { SECRET_BYTES_MIN, secretOf } from '@gaios/operations/client/internal';
+import { cleanPem, isSameAddress, printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { withExamples, withJson } from '../command.ts';
 import { unreadable, usageError } from '../failure.ts';
@@ -108,14 +110,12 @@ const addressOfVariable = (text: string): string => {
 };
 
 const credentialsOf = (flags: AdminFlags, io: CliIo): Credentials => {
-  const secrets = pathsOf(flags.secretFile ?? io.env[SECRET_FILE_VARIABLE] ?? '').flatMap((path) =>
-    secretsOf(fileOf('secret file', path)!),
-  );
-  const token = fileOf('token file', flags.tokenFile ?? io.env[TOKEN_FILE_VARIABLE]);
+  const secrets = pathsOf(flags.secretFile ?? io.env[SECRET_FILE_VARIABLE] ?? '').map(secretIn);
+  const token = tokenIn(flags.tokenFile ?? io.env[TOKEN_FILE_VARIABLE]);
   return {
     ...tlsOf(flags.tlsCa === undefined ? { ...tlsOfServer(io), ...flags } : flags),
     ...(secrets.length === 0 ? {} : { secrets }),
-    ...(token === undefined ? {} : { token: tokenOf(token) }),
+    ...(token === undefined ? {} : { token }),
   };
 };
 
@@ -129,20 +129,23 @@ const tlsOfServer = ({ env }: CliIo): AdminFlags => ({
 /** A server lists several files in the same variable while its secret is changed. A name may contain a comma, too. */
 const pathsOf = (text: string): string[] => (existsSync(text) ? [text] : listed(text));
 
-/** A service may pass the file to its node as bytes or as text, trimmed or not, and the node takes what it gets. */
-const secretsOf = (file: Buffer): Uint8Array[] => {
-  const text = file.toString();
-  const all = [
-    file,
-    trimSecret(file),
-    ...[text, text.trimEnd(), text.trim()].map((each) => Buffer.from(each)),
-  ];
-  return all.filter((one, at) => all.findIndex((other) => Buffer.compare(one, other) === 0) === at);
+/** A node that was given the whole file also accepts its trimmed text, unless that is too short for a secret. */
+const secretIn = (path: string): Uint8Array => {
+  const file = fileOf('secret file', path)!;
+  const secret = Buffer.from(secretOf(file));
+  return secret.length < SECRET_BYTES_MIN ? file : secret;
+};
+
+export const tokenIn = (path: string | undefined): string | undefined => {
+  const [file, what] = [fileOf('token file', path), printable(`token file ${path}`)];
+  if (file === undefined) return undefined;
+  if (!isUtf8(file)) throw usageError(`${what}: a token must be one line of UTF-8 text`);
+  return tokenOf(file.toString(), what);
 };
 
 /** The token as Node puts it into a header: one byte for each character. */
-export const tokenOf = (file: Buffer, what = 'token file'): string => {
-  const token = file.toString().trim();
+export const tokenOf = (text: string, what: string): string => {
+  const token = text.trim();
   if (!/^(\t|\P{Cc})*$/u.test(token)) throw usageError(`${what}: a token must be one line of UTF-8 text`);
   return /[\u0100-\uFFFF]/.test(token) ? Buffer.from(token).toString('latin1') : token;
 };
@@ -164,7 +167,7 @@ export const pemOf = (what: string, path: string | undefined): string | undefine
   return file && cleanPem(file);
 };
 
-export const fileOf = (what: string, path: string | undefined): Buffer | undefined => {
+const fileOf = (what: string, path: string | undefined): Buffer | undefined => {
   if (path === undefined || path === '') return undefined;
   try {
     return readFileSync(path);

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
-import { fileOf, listed, pemOf, tokenOf } from '../admin/options.ts';
+import { listed, pemOf, tokenIn, tokenOf } from '../admin/options.ts';
 import { withJson } from '../command.ts';
 import { usageError, type CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -85,12 +85,11 @@ export const partsOf = (flags: CallFlags, io: CliIo): PortsParts => {
 
 const tokenFrom = ({ tokenFile }: CallFlags, { env }: CliIo): string | undefined => {
   const given = env[TOKEN_VARIABLE] ?? '';
-  if (tokenFile === undefined && given.trim() !== '') return tokenOf(Buffer.from(given), TOKEN_VARIABLE);
+  if (tokenFile === undefined && given.trim() !== '') return tokenOf(given, TOKEN_VARIABLE);
   // A server lists several files while its token is changed.
   const ofServer = env[TOKEN_FILE_VARIABLE] ?? '';
   const path = tokenFile ?? (existsSync(ofServer) ? ofServer : listed(ofServer)[0]);
-  const file = fileOf('token file', path);
-  const token = file && tokenOf(file);
+  const token = tokenIn(path);
   if (token === '') throw usage(`the token file ${path} is empty`);
   return token;
 };

@@ -2,7 +2,7 @@
 
 import { Parser, type CsvError } from 'csv-parse';
 import { CliError } from '../failure.ts';
-import { BadLine, countLines } from './text.ts';
+import { BadLine, countLines, ENCODING_ADVICE } from './text.ts';
 
 export interface Row {
   readonly format: 'csv' | 'json' | 'sqlite';
@@ -141,6 +141,9 @@ const sameNamesAs = (header: readonly string[]): ((record: readonly string[]) =>
 };
 
 const csvReader = (start: string, options: CsvOptions, warn: (text: string) => void): Reader => {
+  // A schema without types would take such names, and the cells below them.
+  if (/.*/.exec(start.trimStart())?.[0].includes('\0'))
+    throw new BadLine(1, `the header has a NUL character. ${ENCODING_ADVICE}`);
   // Excel's hint.
   const [, hint] = /^"?sep=(.)"?[\r\n]/i.exec(start) ?? [];
   const delimiter = options.delimiter ?? hint ?? delimiterOf(start);

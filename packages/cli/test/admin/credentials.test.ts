@@ -21,11 +21,12 @@ const binary = Buffer.from('20ff00fe80c3289fa0e2f0908d81aabbccddee0a', 'hex');
 test.each([
   ['LF, as bytes', Buffer.from(`${SECRET}\n`), `${SECRET}\n`],
   ['BOM and CRLF, as bytes', windows, windows],
+  ['15 characters and LF, as bytes', 'fifteen letters\n', 'fifteen letters\n'],
   ['BOM and CRLF, with its end trimmed', windows, windows.toString().trimEnd()],
   ['BOM and CRLF, trimmed', windows, SECRET],
   ['CRLF, where the node has LF', Buffer.from(`${SECRET}\r\n`), `${SECRET}\n`],
   ['binary, as bytes', binary, binary],
-  ['binary, as text', binary, binary.toString().trimEnd()],
+  ['a no-break space, as a server reads it', `${SECRET}\u00a0\n`, SECRET],
 ])('the secret file of the nodes works for the command: %s', async (_name, file, secret) => {
   await start({ secret, adminToken: 'reading needs a proof, too' });
   const add = ['member', 'add-learner', 2, '127.0.0.1:1', '--secret-file'];
@@ -43,6 +44,13 @@ test.each([`${SECRET}\n`, `\uFEFF${SECRET}\r\n`, `${SECRET} ä\n`, `${SECRET} �
     expect(twoLines).toMatchObject({ code: 2, err: expect.stringContaining('one line of UTF-8 text') });
   },
 );
+
+test('a token file with invalid bytes is refused by its name', async () => {
+  await start({});
+  const path = saved(Buffer.from(`${SECRET} ä`, 'latin1'));
+  const ran = await live.run(['status', '--token-file', path]);
+  expect(ran).toMatchObject({ code: 2, err: expect.stringContaining(`${path}: a token must be`) });
+});
 
 test('a token of white space lets nobody in', async () => {
   await start({ adminToken: ' '.repeat(16) });

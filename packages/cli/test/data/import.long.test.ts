@@ -128,9 +128,8 @@ describe('reading', () => {
     expect(/line 2: .*doubled every backslash/.test(err)).toBe(warns);
   });
 
-  test('UTF-8 is not garbled by --encoding', async () => {
-    expect(await load('items', 'id,name\n1,é', '--encoding', 'cp1252')).toEqual(failure(/looks like UTF-8/));
-    await load('items', Buffer.from('id,name\n1,é', 'latin1'), '--encoding', 'cp1252');
+  test('a byte order mark overrules --encoding', async () => {
+    await load('items', '\uFEFFid,name\n1,é', '--encoding', 'cp1252');
     expect(await machine().all()).toEqual([{ id: 1, name: 'é' }]);
   });
 
@@ -149,6 +148,7 @@ describe('reading', () => {
     ['semicolons', 'sep=;\nid;name;price;;\n\n1;é €;1,5;;\n;;;;\n', ['--decimal', ',']],
     ['UTF-16', utf16(), []],
     ['big-endian UTF-16', utf16().swap16(), []],
+    ['UTF-16 without a byte order mark', utf16().subarray(2), ['--encoding', 'utf-16le']],
     ['windows-1252', Buffer.from('id,name,price\r1,\xE9 \x80,1.5\r', 'latin1'), ['--encoding', 'cp1252']],
     ['other columns', 'id,name,price,at,x\n1,é €,1.5,NULL,3', ['--null', 'NULL', '--ignore', 'x']],
   ])('a spreadsheet with %s', async (_, content, flags) => {
@@ -198,9 +198,10 @@ describe('reading', () => {
     ['id,at\n1,2030-02-03 10:00:00', /--utc/],
     ['id,tags\n1,"{1,2}"', /to_json/],
     ['id,tags\n1,[9007199254740993]', /line 2: .*would become/],
-    [Buffer.from('id,name\n1,\xE9a', 'latin1'), /line 2: .*--encoding/],
-    ['PGCOPY\n\0', /binary dump/],
-    ['PK\x03\x04', /save it as CSV/],
+    [Buffer.from('id,name\n1,\xE9a', 'latin1'), /line 2: .*file-\d+ is not valid utf-8.*--encoding/],
+    [Buffer.from('id,name\n1,é').subarray(0, -1), /line 2: .*not valid utf-8/],
+    [Buffer.from('PGCOPY\n\xFF\r\n\0', 'latin1'), /binary dump/],
+    ['PK\x03\x04\x14\0', /save it as CSV/],
     ['[{"id":1},{"id":2}]', /line 1: .*jq/],
     ['[\n  {\n    "id": 1\n  }\n]', /line 2: .*jq/],
     ['[{"id":1},\n', /cut off/],
@@ -214,9 +215,10 @@ describe('reading', () => {
     ['--\n-- PostgreSQL database dump\n--\n\nSET statement_timeout = 0;\n', /is a SQL dump/],
     ['/*!40101 SET NAMES utf8 */;\nDROP TABLE IF EXISTS `items`;\n', /is a SQL dump/],
     ['INSERT INTO items VALUES(1,2);\n', /is a SQL dump/],
-    [Buffer.from('377f0682002de21800001000', 'hex'), /belongs to a SQLite database/],
-    ['\x7fELF\x02\x01\x01\0\0\0\0\0', /the file is binary/],
-    [Buffer.from('id,name\n1,a', 'utf16le'), /If it is UTF-16/],
+    [Buffer.from('377f0682002de21800001000', 'hex'), /not valid utf-8/],
+    ['\x7fELF\x02\x01\x01\0\0\0\0\0', /NUL character/],
+    [Buffer.from('id,name\n1,a', 'utf16le'), /NUL character.*utf-16le/],
+    [Buffer.from('fffe00006900000064000000', 'hex'), /NUL character/],
   ])('%j is refused', async (content, message) => {
     expect(await load('items', content)).toEqual(failure(message));
     expect(await ids()).toEqual([]);

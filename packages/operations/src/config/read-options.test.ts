@@ -210,7 +210,6 @@ describe('files as people save them', () => {
     ['a byte order mark and CRLF', `\uFEFF${yaml.replaceAll('\n', '\r\n')}`],
     ['UTF-16', Buffer.from(`\uFEFF${yaml}`, 'utf16le')],
     ['UTF-16, big-endian', Buffer.from(`\uFEFF${yaml}`, 'utf16le').swap16()],
-    ['a comment in Latin-1', Buffer.from(`# für\n${yaml}`, 'latin1')],
     ['a tab after the colon', yaml.replace('nodeId: ', 'nodeId:\t')],
     ['JSON with tabs', json],
     [
@@ -236,7 +235,8 @@ describe('files as people save them', () => {
     ['zone: “a”', 'typographic quotes'],
     ['dataDir: ${HOME}/data', 'was never expanded'],
     ['dataDir: ~/data', 'only a shell'],
-    [Buffer.from('zone: süd', 'latin1'), 'is not in UTF-8'],
+    [Buffer.from('zone: süd', 'latin1'), 'gaios.yaml: the file is not valid utf-8'],
+    [Buffer.from('\uFEFFzone: \uD800a', 'utf16le'), 'gaios.yaml: the file is not valid utf-16le'],
     ['{ "zone": "a"', 'is not valid YAML or JSON'],
     ['tuning: 5', 'must be a section'],
     ['nodes: &a [*a]', 'nested too deeply'],
@@ -273,7 +273,7 @@ describe('secrets', () => {
     [SECRET, 'must consist of lines such as'],
     ['secretFile: short', 'secretFile: must have at least 16 bytes'],
     ['secretFile: [short, empty]', 'item 2: the file is empty'],
-    ['secretFile: wide', 'UTF-16'],
+    ['adminTokenFile: wide', 'in UTF-8'],
     ['adminTokenFile: lines', 'one line'],
   ])('no message shows one: %#', (contents, cause) => {
     saved('short', 'hunter2');

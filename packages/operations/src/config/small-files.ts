@@ -1,7 +1,8 @@
 /** Reads the files of a configuration: its text, and its secrets. No message quotes their contents. */
 
-import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+import { secretOf } from './secret.ts';
 import { Unreadable } from './unreadable.ts';
 
 const FILE_BYTES_MAX = 64 * 1024;
@@ -32,31 +33,20 @@ const readSmall = (path: string): Buffer => {
   return bytes.subarray(0, length);
 };
 
-/** Text in UTF-16, as Windows PowerShell saves it, has a byte order mark or a zero in every other byte. */
-const fromUtf16 = (bytes: Buffer): string | undefined => {
-  if (bytes.length < 4 || bytes.length % 2 === 1) return undefined;
-  const head = bytes.subarray(0, 4).toString('latin1');
-  const [, little, big] = /^(?:((?:\xff\xfe|[^\0]\0)[^\0]\0)|((?:\xfe\xff|\0[^\0])\0[^\0]))/.exec(head) ?? [];
-  if (little === undefined && big === undefined) return undefined;
-  return (big === undefined ? bytes : Buffer.from(bytes).swap16()).toString('utf16le');
-};
-
-/** Without a byte order mark, and with line feeds only. Bytes that are not UTF-8 become U+FFFD. @throws Unreadable */
+/** UTF-8, or what the byte order mark says. The result has line feeds only. @throws Unreadable */
 export const readText = (path: string): string => {
   const bytes = readSmall(path);
-  return (fromUtf16(bytes) ?? bytes.toString()).replace(/^\uFEFF+/, '').replaceAll(/\r+\n|\r/g, '\n');
+  const decoder = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true });
+  try {
+    return decoder.decode(bytes).replaceAll(/\r+\n|\r/g, '\n');
+  } catch {
+    throw new Unreadable(`the file is not valid ${decoder.encoding}: save it as UTF-8`);
+  }
 };
 
-/**
- * Text counts without the white space around it, which editors add. Other bytes count as they are.
- * @throws Unreadable
- */
+/** @throws Unreadable */
 export const readSecret = (path: string): string | Uint8Array => {
-  const bytes = readSmall(path);
-  // The `gaios` command and embedding programs would read such a file as another secret.
-  if (/^[\s!-~]+$/.test(fromUtf16(bytes) ?? ''))
-    throw new Unreadable('the file is in UTF-16: save it as UTF-8');
-  const secret = isUtf8(bytes) ? bytes.toString().trim() : Uint8Array.from(bytes);
+  const secret = secretOf(readSmall(path));
   if (secret.length === 0) throw new Unreadable('the file is empty');
   return secret;
 };

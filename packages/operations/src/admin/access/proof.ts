@@ -21,7 +21,7 @@ export const PROOF_SCHEME = 'Gaios-HMAC-SHA256';
 /** Long enough for a slow link and a body. A recorded request is worthless afterwards. */
 const CHALLENGE_MS = 30_000;
 /** As for the option `secret`. */
-const SECRET_BYTES_MIN = 16;
+export const SECRET_BYTES_MIN = 16;
 const CHALLENGE = /^(\d{1,15})\.([0-9a-f]{14,28})\.([0-9a-f]{64})$/;
 
 export interface AdminRequest {
