@@ -42,6 +42,9 @@ catalogs:
     protobufjs-cli:
       specifier: ^2.7.1
       version: 2.7.1
+    stream-json:
+      specifier: ^3.9.1
+      version: 3.9.1
     tsx:
       specifier: ^4.23.15
       version: 4.23.15
@@ -102,6 +105,9 @@ importers:
       protobufjs:
         specifier: ^8.8.1
         version: 8.8.1
+      stream-json:
+        specifier: ^3.9.1
+        version: 3.9.1
       ws:
         specifier: ^8.23.0
         version: 8.23.0
@@ -624,6 +630,9 @@ importers:
       modern-tar:
         specifier: 'catalog:'
         version: 0.8.7
+      stream-json:
+        specifier: 'catalog:'
+        version: 3.9.1
       tsx:
         specifier: 'catalog:'
         version: 4.23.15
@@ -5063,6 +5072,12 @@ packages:
   std-env@4.3.0:
     resolution: {integrity: sha512-OtU/EgQ1kIm5KwqQpBC6ZEMXrZRui11w8zgfTWp8cdO9B8OaPsbA8bTHO2P+HNo1VlUTGMVBwPhydu6poeXiag==}
 
+  stream-chain@4.4.3:
+    resolution: {integrity: sha512-bVeANBrBws1IZ+sTJssaQFaUaXjxVAj36gK8rS9eqxR2ibf4+BXcbQ/MuRIjSOXyZlcJXRUharTpNKoF9/JmZA==}
+
+  stream-json@3.9.1:
+    resolution: {integrity: sha512-YT/jWkAYMizFWp3Sj+Qv4PZwIj7LomqD0TemdmsvI4C+U6a4sLeLPs9BKCYVHml30AtSb09yd09E3wGA9937Gg==}
+
   string-length@4.0.2:
     resolution: {integrity: sha512-+l6rNN5fYHNhZZy41RXsYptCjA2Igmq4EG7kZAYFQI1E1VTXarr6ZPXBg6eq7Y6eK4FEhY6AJlyuFIb/v/S0VQ==}
     engines: {node: '>=10'}
@@ -9099,6 +9114,12 @@ snapshots:
   statuses@2.0.2: {}
 
   std-env@4.3.0: {}
+
+  stream-chain@4.4.3: {}
+
+  stream-json@3.9.1:
+    dependencies:
+      stream-chain: 4.4.3
 
   string-length@4.0.2:
     dependencies:

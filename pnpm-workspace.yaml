@@ -58,6 +58,7 @@ catalog:
   modern-tar: ^0.8.7
   protobufjs: ^8.8.1
   protobufjs-cli: ^2.7.1
+  stream-json: ^3.9.1
   tsx: ^4.23.15
   ws: ^8.23.0
   yaml: ^2.9.1

@@ -9,12 +9,10 @@ import type { ImportFlags } from '../import/run.ts';
 export const registerImport: Register = (parent, io) => {
   const command = parent
     .command('import')
-    .description(
-      'feed CSV, JSON Lines or a table of SQLite to a command, in batches; run it again to continue',
-    )
+    .description('feed CSV, JSON or a table of SQLite to a command, in batches; run it again to continue')
     .argument('<machine>', "the machine's smName, its smId, or the name of its class")
     .argument('<command>', 'a command that takes an array of objects')
-    .argument('<file>', 'CSV with a header, one JSON object on each line, or a SQLite database')
+    .argument('<file>', 'CSV with a header, a JSON array of objects, JSON Lines, or a SQLite database')
     .option('--table <name>', 'the table or view of a SQLite database')
     .addOption(
       new Option('--query <select>', 'the rows of a SQLite database, in place of --table').conflicts('table'),
@@ -31,7 +29,11 @@ export const registerImport: Register = (parent, io) => {
     .option('--encoding <name>', 'such as windows-1252 (default: UTF-8, or by the byte order mark)', encoding)
     .option('--batch <rows>', 'the most rows in one call', integer(1, 100_000), 1000)
     .option('--progress <file>', 'where to keep the progress (default: <file>[.<table>].<command>.progress)')
-    .option('--from-line <number>', 'begin a new import at this line, or row of a table', integer(1, 1e15))
+    .option(
+      '--from-line <number>',
+      'begin a new import at this line, or row of an array or table',
+      integer(1, 1e15),
+    )
     .action(async (machine: string, name: string, path: string, flags: ImportFlags) => {
       const { importFile } = await import('../import/run.ts');
       await importFile({ machine, name, path }, flags, io);

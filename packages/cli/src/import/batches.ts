@@ -12,7 +12,7 @@ import { printable } from '@gaios/sm-base';
 import type { Answer } from '../calls/all-groups.ts';
 import { CliError } from '../failure.ts';
 import type { Progress, ProgressFile } from './progress.ts';
-import type { Row } from './records.ts';
+import type { Row } from './row.ts';
 import { BadLine } from './text.ts';
 
 export interface ReadyRow {

@@ -1,6 +1,6 @@
 /** Converts the text of a cell to tagged JSON (docs/http.md) of one type. Text that has two readings is refused. */
 
-import { JSON_TOKENS } from './records.ts';
+import { JSON_TOKENS } from './json-rows.ts';
 
 export interface CellOptions {
   /** The decimal separator. By default it is a point, but `1.234` then counts as ambiguous. */

@@ -3,7 +3,8 @@
 import { usageError } from '../failure.ts';
 import type { CellOptions } from './cells.ts';
 import { cellReader, type CellReader, type Schema } from './fields.ts';
-import { folded, type Row } from './records.ts';
+import { folded } from './records.ts';
+import type { Row } from './row.ts';
 import { BadLine } from './text.ts';
 
 export interface ColumnOptions extends CellOptions {
@@ -48,7 +49,7 @@ export class Columns {
       throw new BadLine(
         header,
         `nothing here names a field of the command, which has ${this.#fields.join(', ')}. ` +
-          'The first line must name the columns: delete any title above the header, or add a header. JSON Lines must begin with an object',
+          'The first line must name the columns: delete any title above the header, or add a header. JSON must begin with an object, or an array of objects',
       );
     this.jsonOf(header);
   }

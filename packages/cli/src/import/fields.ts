@@ -4,7 +4,7 @@
  */
 
 import { converters, number, type CellOptions, type Converted } from './cells.ts';
-import type { Row } from './records.ts';
+import type { Row } from './row.ts';
 
 export interface Schema {
   readonly $ref?: string;

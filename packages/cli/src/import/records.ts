@@ -1,28 +1,15 @@
-/** Splits CSV and JSON Lines into rows of cells. A cell stays text, so that no number is rounded on the way. */
+/** Splits CSV and JSON into rows of cells. A cell stays text, so that no number is rounded on the way. */
 
 import { Parser, type CsvError } from 'csv-parse';
 import { CliError } from '../failure.ts';
+import { isArray, isJson, jsonReader } from './json-rows.ts';
+import { ROW_LENGTH_MAX, type Row } from './row.ts';
 import { BadLine, countLines, ENCODING_ADVICE } from './text.ts';
-
-export interface Row {
-  readonly format: 'csv' | 'json' | 'sqlite';
-  /** Where it begins. The rows of a database count from 1. */
-  readonly line: number;
-  readonly names: readonly string[];
-  /** JSON texts, except in CSV. There, undefined is an empty cell without quotes, and null is the text of `--null`. */
-  readonly cells: readonly (string | null | undefined)[];
-  /** The delimiter between the cells, if the file is CSV. */
-  readonly delimiter?: string;
-}
 
 export interface CsvOptions {
   readonly delimiter?: string;
   readonly null?: string;
 }
-
-/** More than any argument may have. It bounds the memory if a quote or a line never ends. */
-export const ROW_LENGTH_MAX = 4 * 1024 * 1024;
-export const JSON_TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g;
 
 /** A name without case and separators, so that `created_at` and `Created At` find `createdAt`. */
 export const folded = (name: string): string =>
@@ -43,11 +30,17 @@ export async function* rowsOf(
   let read: Reader | undefined;
   for await (const text of pieces) {
     if (read === undefined && SQL.test(text.replace(SQL_COMMENTS, ''))) throw new CliError(IS_DUMP);
-    read ??= /^\s*(\{|\[\s*[{[\]])/.test(text) ? jsonReader(warn) : csvReader(text, options, warn);
+    read ??= isJson(text) ? jsonReader(isArray(text), warn) : csvReader(text, options, warn);
     yield await read(text);
   }
   if (read !== undefined) yield await read(undefined);
 }
+
+/** What numbers the rows of a text. An array may have all its rows on one line. */
+export const unitOf = async (pieces: AsyncIterable<string>): Promise<'line' | 'row'> => {
+  for await (const text of pieces) return isArray(text) ? 'row' : 'line';
+  return 'line';
+};
 
 const SQL_COMMENTS = /^(\s|--.*|\/\*[^]*?\*\/;?)+/;
 /** How the dumps of SQLite, PostgreSQL and MySQL begin. */
@@ -56,61 +49,6 @@ const SQL =
 const IS_DUMP =
   'the file is a SQL dump, which only its own database can read. Load a dump of SQLite with `sqlite3 new.db < dump.sql`, ' +
   'and import from new.db with --table. For other databases, write each table as CSV (docs/postgres.md)';
-
-const jsonReader = (warn: (text: string) => void): Reader => {
-  let [rest, line, hadBackslash] = ['', 0, false];
-  /** `sqlite3 -json` writes an array with one object on each line. */
-  let isInArray = false;
-  return function* (text) {
-    const lines = (rest + (text ?? '\n')).split(/\r?\n|\r(?=\{)/);
-    rest = lines.pop() as string;
-    for (const each of lines) {
-      line++;
-      if (!hadBackslash && each.includes('\\')) {
-        hadBackslash = true;
-        if (mayBeDoubled(each)) warn(`line ${line}: ${DOUBLED}`);
-      }
-      let json = each.trim();
-      if (!isInArray && json.startsWith('[')) [isInArray, json] = [true, json.slice(1)];
-      if (isInArray && /[,\]]$/.test(json)) [isInArray, json] = [json.endsWith(','), json.slice(0, -1)];
-      if (json !== '') yield jsonRow(json.trim(), line);
-    }
-    if (text === undefined && isInArray)
-      throw new CliError('the array is not closed, so the file was cut off');
-    if (rest.length > ROW_LENGTH_MAX) throw new BadLine(line + 1, `the line is too long. ${ONE_OBJECT}`);
-  };
-};
-
-const DOUBLED =
-  "if PostgreSQL's \\copy wrote this file, it has doubled every backslash, and the text is wrong. Use `psql -At -c 'SELECT …'` instead";
-
-/** A path such as "C:\\temp" looks the same, so this is no reason to refuse a line. */
-const mayBeDoubled = (line: string): boolean =>
-  !line.replace(/\\\\(\\\\|["/bfnrt]|u[\da-fA-F]{4})/g, '').includes('\\');
-
-const ONE_OBJECT = "Each line must hold one JSON object; `jq -c '.[]'` converts an array";
-
-const jsonRow = (text: string, line: number): Row => {
-  if (!text.startsWith('{')) throw new BadLine(line, `the line is not an object. ${ONE_OBJECT}`);
-  try {
-    JSON.parse(text);
-  } catch (error) {
-    throw new BadLine(line, `the line is not valid JSON (${(error as Error).message}). ${ONE_OBJECT}`);
-  }
-  const [names, cells]: [string[], string[]] = [[], []];
-  let [depth, start] = [0, 1];
-  for (const { 0: token, index } of text.matchAll(JSON_TOKENS)) {
-    if (depth === 1 && (token === ':' || token === ',' || token === '}')) {
-      const part = text.slice(start, index).trim();
-      if (token === ':') names.push(JSON.parse(part) as string);
-      else if (part !== '') cells.push(part);
-      start = index + 1;
-    }
-    if (token === '{' || token === '[') depth++;
-    else if (token === '}' || token === ']') depth--;
-  }
-  return { format: 'json', line, names, cells };
-};
 
 interface CsvRecord {
   readonly record: string[];

@@ -14,7 +14,8 @@ import { Columns, type ColumnOptions } from './columns.ts';
 import { isDatabase } from './database-file.ts';
 import type { Schema } from './fields.ts';
 import { ProgressFile } from './progress.ts';
-import { rowsOf, type CsvOptions, type Row } from './records.ts';
+import { rowsOf, unitOf, type CsvOptions } from './records.ts';
+import type { Row } from './row.ts';
 import { rowsOfDatabase, type TableOptions } from './tables.ts';
 import { BadLine, textOf } from './text.ts';
 
@@ -36,7 +37,7 @@ export const importFile = async (
 ): Promise<void> => {
   const [size, isText] = [sizeOf(path), !isDatabase(path)];
   checkFlags(flags, isText);
-  const unit = isText ? 'line' : 'row';
+  const unit = isText ? await unitOf(textOf(path, flags.encoding, () => {})) : 'row';
   const bar = new ProgressBar(io, 'importing', isText ? size : undefined);
   const { schema, call } = await findCommand(machine, name, flags, io);
   const warnings = new Set<string>();

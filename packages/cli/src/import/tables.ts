@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3';
 import { printable } from '@gaios/sm-base';
 import { CliError, usageError } from '../failure.ts';
 import { openDatabase, removeCopy } from './database-file.ts';
-import { ROW_LENGTH_MAX, type Row } from './records.ts';
+import { ROW_LENGTH_MAX, type Row } from './row.ts';
 import { BadLine } from './text.ts';
 
 export interface TableOptions {

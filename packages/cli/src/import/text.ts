@@ -6,9 +6,10 @@ import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding.js';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
 
-/** A line of a text, or a row of a database. */
+/** A line of a text, or a row of an array or a database. */
 export interface InputLocation {
   readonly line: number;
+  readonly lineOfElement?: number;
   readonly format?: 'csv' | 'json' | 'sqlite';
   readonly names?: readonly string[];
   readonly cells?: readonly unknown[];
@@ -24,7 +25,8 @@ export class BadLine extends CliError {
 }
 
 /** A number does not help to find a row in a database. Its first column is usually the key. */
-const locationText = ({ line, format, names, cells }: InputLocation): string => {
+const locationText = ({ line, lineOfElement, format, names, cells }: InputLocation): string => {
+  if (lineOfElement !== undefined) return `row ${line} (line ${lineOfElement})`;
   if (format !== 'sqlite') return `line ${line}`;
   return names && cells ? `row ${line} (${names[0]} = ${String(cells[0]).slice(0, 60)})` : `row ${line}`;
 };

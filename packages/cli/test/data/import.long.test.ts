@@ -202,9 +202,8 @@ describe('reading', () => {
     [Buffer.from('id,name\n1,é').subarray(0, -1), /line 2: .*not valid utf-8/],
     [Buffer.from('PGCOPY\n\xFF\r\n\0', 'latin1'), /binary dump/],
     ['PK\x03\x04\x14\0', /save it as CSV/],
-    ['[{"id":1},{"id":2}]', /line 1: .*jq/],
-    ['[\n  {\n    "id": 1\n  }\n]', /line 2: .*jq/],
-    ['[{"id":1},\n', /cut off/],
+    ['[{"id":1', /cut off/],
+    ['[[1,"a"]]', /row 1 \(line 1\): the row is not an object/],
     ['\n{"id":1', /line 2: .*not valid JSON/],
     ['id,price\n1,0.12345678901234567891', /would be rounded/],
     ['{"id":1,"price":12345678901234567890.10}', /would be rounded/],
@@ -260,6 +259,15 @@ describe('continuing', () => {
     expect(await ids()).toEqual([1, 2, 3]);
     expect((await load('items', FILE)).out).toMatch(/^Imported 2 rows/);
     expect((await load('items', FILE)).out).toMatch(/^Imported 0 rows/);
+    expect(await ids()).toEqual(ALL);
+  });
+
+  test.each([0, 2])('an array that is indented by %i counts its rows', async (indent) => {
+    const array = (rows) => JSON.stringify(rows.map((id) => ({ id })), null, indent);
+    const line = indent === 0 ? 1 : 11;
+    expect(await load('items', array([1, 2, 3, -4, 5]))).toEqual(failure(new RegExp(`up to row 3.*error: row 4 \\(line ${line}\\): `, 's')));
+    expect((await load('items', array([1, 2, 3, 4]))).out).toBe('Imported 1 row. The rows up to row 3 were imported before.\n');
+    expect((await load('items', array([9, 9, 9, 9, 5]), '--from-line', 5)).out).toBe('Imported 1 row.\n');
     expect(await ids()).toEqual(ALL);
   });
 
