@@ -33,7 +33,25 @@ export const number: Convert = (given, { decimal }) => {
   const isKept = [value.toExponential(), value.toPrecision(Math.min(100, digits.length || 1))].some(
     (each) => digitsOf(each) === digits,
   );
-  return isKept ? json : { problem: `would be rounded to ${value}: use a bigint or a string in the schema` };
+  const advice = 'use a bigint or a string in the schema, or round it in the file';
+  return isKept ? json : { problem: `would be rounded to ${value}: ${advice}` };
+};
+
+/** A number of at most 15 digits, without an exponent, is always kept. */
+const MAY_BE_ROUNDED = /\d[\d.]{15}|\de/i;
+const STRINGS_AND_NUMBERS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/gi;
+
+/** Refuses JSON with a number at any depth that the node would round, as it does with a fraction in a call. */
+export const withExactNumbers = (json: string): Converted => {
+  if (json.startsWith('"') || !MAY_BE_ROUNDED.test(json)) return json;
+  for (const [token] of json.matchAll(STRINGS_AND_NUMBERS)) {
+    const exact = token.startsWith('"') ? token : number(token, { decimal: '.', warn: () => {} });
+    if (typeof exact === 'string') continue;
+    return token === json
+      ? exact
+      : { problem: `has the number ${token.slice(0, 60)}, which ${exact.problem}` };
+  }
+  return json;
 };
 
 /** A spreadsheet that writes 1.23457E+11 has already dropped digits. */
@@ -60,10 +78,13 @@ const timestamp: Convert = (text, { utc, takesTime }) => {
   return `"${offsetMs === 0 ? local : new Date(ms - offsetMs).toISOString().slice(0, -5)}${fraction}Z"`;
 };
 
+const FINER_THAN_DATE =
+  "has microseconds, but a Date keeps only milliseconds. Use z.iso.datetime() in the schema, or export date_trunc('milliseconds', column)";
+
 const date: Convert = (text, options) => {
   const json = timestamp(text, { ...options, takesTime: () => false });
   if (typeof json !== 'string') return json;
-  if (/\.\d{3}0*[1-9]/.test(json)) options.warn('has microseconds, but a Date keeps only milliseconds');
+  if (/\.\d{3}0*[1-9]/.test(json)) return { problem: FINER_THAN_DATE };
   return `{"$date":${json.replace(/(\.\d{3})\d+/, '$1')}}`;
 };
 
@@ -74,7 +95,7 @@ const bytes =
       ? `{"${tag}":"${Buffer.from(text.slice(2), 'hex').toString('base64')}"}`
       : { problem: 'is not bytes in hex, such as \\x00ff' };
 
-/** Keeps the text, so that the node refuses numbers that it would round. An object that looks like a tag stays an object. */
+/** Keeps the text, so that `withExactNumbers` sees all digits. An object that looks like a tag stays an object. */
 const json: Convert = (text) => {
   try {
     JSON.parse(text);

@@ -1,9 +1,9 @@
 /**
  * Decides by the JSON Schema of a field how its cells are read. A value that the field takes stays as it is, so that an import
- * stores what a call would store. Only what the field would refuse is converted.
+ * stores what a call would store. Only what the field would refuse is converted, and nothing is rounded.
  */
 
-import { converters, number, type CellOptions, type Converted } from './cells.ts';
+import { converters, number, withExactNumbers, type CellOptions, type Converted } from './cells.ts';
 import type { Row } from './row.ts';
 
 export interface Schema {
@@ -36,8 +36,16 @@ export const cellReader = (
 ): CellReader => {
   const [types, literals] = [new Set(schemas.flatMap(typesOf)), new Set(schemas.flatMap(literalsOf))];
   const field = { types, literals, isOptional };
-  return readers[format](field, { ...options, takesTime: timeTest(schemas, options) });
+  const read = readers[format](field, { ...options, takesTime: timeTest(schemas, options) });
+  return (cell) => {
+    if (cell === undefined && format === 'sqlite') return { problem: NOT_TEXT };
+    const json = read(cell);
+    return typeof json === 'string' ? withExactNumbers(json) : json;
+  };
 };
+
+const NOT_TEXT =
+  'has bytes that are not valid text. Correct it, or select CAST(column AS BLOB) or hex(column) with --query';
 
 interface Field {
   /** JSON Schema's types, the keys of `converters`, and `any`. */
@@ -105,13 +113,8 @@ const fromNumber = (field: Field, given: CellOptions): ((json: string) => Conver
   const convert = fromText(field, options);
   if (!field.types.has('number') && !field.types.has('integer')) return convert;
   return (json) => {
-    const [exact, value] = [number(json, options), Number(json)];
-    if (typeof exact === 'string') return exact;
-    // The sqlite3 shell prints a real with 20 digits. Without an exponent, a large number may be an id.
-    const isFraction = Math.abs(value) <= Number.MAX_SAFE_INTEGER || /e/i.test(json);
-    if (!isFraction || value === 0 || !Number.isFinite(value)) return convert(json);
-    options.warn('has more digits than a number of JavaScript, so it gets the nearest number');
-    return String(value);
+    const exact = number(json, options);
+    return typeof exact === 'string' ? exact : convert(json);
   };
 };
 

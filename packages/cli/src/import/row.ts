@@ -7,7 +7,10 @@ export interface Row {
   /** The line where a row of a JSON array begins. */
   readonly lineOfElement?: number;
   readonly names: readonly string[];
-  /** JSON texts, except in CSV. There, undefined is an empty cell without quotes, and null is the text of `--null`. */
+  /**
+   * JSON texts, except in CSV. There, undefined is an empty cell without quotes, and null is the text of `--null`. In a
+   * database, undefined is text with invalid bytes.
+   */
   readonly cells: readonly (string | null | undefined)[];
   /** The delimiter between the cells, if the file is CSV. */
   readonly delimiter?: string;

@@ -49,7 +49,7 @@ export const importFile = async (
   const rowsFor = (progress: ProgressFile, onBytes: (bytes: number) => void): AsyncIterable<Iterable<Row>> =>
     isText
       ? rowsOf(textOf(path, flags.encoding, onBytes), flags, warn)
-      : rowsOfDatabase(path, flags, { copy: `${progress.path}-database`, warn, onBytes });
+      : rowsOfDatabase(path, flags, { copy: `${progress.path}-database`, onBytes });
   const file = await openProgress(progressPathOf(path, name, flags), flags, (each) =>
     rowsFor(each, () => {}),
   );

@@ -5,6 +5,7 @@ import { printable } from '@gaios/sm-base';
 import { CliError, usageError } from '../failure.ts';
 import { openDatabase, removeCopy } from './database-file.ts';
 import { ROW_LENGTH_MAX, type Row } from './row.ts';
+import { StoredText } from './stored-text.ts';
 import { BadLine } from './text.ts';
 
 export interface TableOptions {
@@ -15,7 +16,6 @@ export interface TableOptions {
 interface Parts {
   /** Where a copy of the file may be kept meanwhile. */
   readonly copy: string;
-  readonly warn: (text: string) => void;
   readonly onBytes: (bytes: number) => void;
 }
 
@@ -24,8 +24,6 @@ type Value = null | bigint | number | string | Buffer;
 const PIECE_ROWS = 1000;
 const TABLES = `SELECT name FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT GLOB 'sqlite_*'
   ORDER BY name`;
-const REPLACED =
-  'has text with the character U+FFFD. If the file has bytes there that are not UTF-8, they are lost: hex() in --query shows them';
 
 /** Yields pieces as `rowsOf` does. All rows come from one snapshot. */
 export async function* rowsOfDatabase(
@@ -35,6 +33,7 @@ export async function* rowsOfDatabase(
 ): AsyncGenerator<Iterable<Row>> {
   let database: Database.Database | undefined;
   let values: IterableIterator<Value[]> | undefined;
+  let stored: StoredText | undefined;
   try {
     database = await openDatabase(path, parts.copy).catch((cause: Error) => {
       throw new CliError(printable(`cannot read the SQLite database ${path}: ${cause.message}`), { cause });
@@ -42,12 +41,13 @@ export async function* rowsOfDatabase(
     const statement = statementOf(database, options);
     const names = statement.columns().map(({ name }) => name);
     const all = (values = statement.raw().safeIntegers().iterate() as IterableIterator<Value[]>);
+    const text = (stored = new StoredText(statement));
     let [line, isDone] = [0, false];
     const piece = function* (): Generator<Row> {
       for (let count = 0; count < PIECE_ROWS && !isDone; count++) {
         const next = nextOf(all, ++line);
         if (next === undefined) isDone = true;
-        else yield rowOf(line, names, next, parts);
+        else yield rowOf(line, names, next, text, parts);
       }
     };
     for (;;) {
@@ -56,6 +56,7 @@ export async function* rowsOfDatabase(
     }
   } finally {
     values?.return?.();
+    stored?.close();
     database?.close();
     removeCopy(parts.copy);
   }
@@ -86,7 +87,13 @@ const nextOf = (values: Iterator<Value[], undefined>, line: number): Value[] | u
   }
 };
 
-const rowOf = (line: number, names: readonly string[], values: Value[], { warn, onBytes }: Parts): Row => {
+const rowOf = (
+  line: number,
+  names: readonly string[],
+  values: Value[],
+  text: StoredText,
+  { onBytes }: Parts,
+): Row => {
   const lengths = values.map((each) => (typeof each === 'string' || Buffer.isBuffer(each) ? each.length : 8));
   const length = lengths.reduce((sum, each) => sum + each);
   if (length > ROW_LENGTH_MAX)
@@ -95,9 +102,10 @@ const rowOf = (line: number, names: readonly string[], values: Value[], { warn, 
       'it is too large for a call. Leave out the large column with --query',
     );
   onBytes(length);
-  for (const [at, value] of values.entries())
-    if (typeof value === 'string' && value.includes('\uFFFD')) warn(`column ${names[at]} ${REPLACED}`);
-  return { format: 'sqlite', line, names, cells: values.map(jsonOf) };
+  const cells = values.map((value, at) =>
+    typeof value === 'string' && text.wasReplaced(value, line, at) ? undefined : jsonOf(value),
+  );
+  return { format: 'sqlite', line, names, cells };
 };
 
 const jsonOf = (value: Value): string => {

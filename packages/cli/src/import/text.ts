@@ -12,7 +12,7 @@ export interface InputLocation {
   readonly lineOfElement?: number;
   readonly format?: 'csv' | 'json' | 'sqlite';
   readonly names?: readonly string[];
-  readonly cells?: readonly unknown[];
+  readonly cells?: readonly (string | null | undefined)[];
 }
 
 /** Something in the file that the user has to correct. */
@@ -28,7 +28,7 @@ export class BadLine extends CliError {
 const locationText = ({ line, lineOfElement, format, names, cells }: InputLocation): string => {
   if (lineOfElement !== undefined) return `row ${line} (line ${lineOfElement})`;
   if (format !== 'sqlite') return `line ${line}`;
-  return names && cells ? `row ${line} (${names[0]} = ${String(cells[0]).slice(0, 60)})` : `row ${line}`;
+  return names && cells?.[0] ? `row ${line} (${names[0]} = ${cells[0].slice(0, 60)})` : `row ${line}`;
 };
 
 export const ENCODING_ADVICE =

@@ -89,9 +89,29 @@ test('each type arrives exactly', async () => {
 
 test('without types, values stay as SQLite has them', async () => {
   create('CREATE TABLE items (id)').close();
-  const query = "SELECT 9007199254740993 a, 5 b, 1e20 c, 9e999 d, '5' e, x'05' f, NULL g, CAST(x'ff' AS TEXT) h";
-  expect((await load('anything', '--query', query)).err).toMatch(/^warning: column h .*not UTF-8/);
+  const query = "SELECT 9007199254740993 a, 5 b, 1e20 c, 9e999 d, '5' e, x'05' f, NULL g, char(65533) h";
+  expect((await load('anything', '--query', query)).err).toBe('');
   expect((await taken()).map(Object.values)).toEqual([[9007199254740993n, 5, 1e20, Infinity, '5', Uint8Array.of(5), null, '\uFFFD']]);
+});
+
+const TEXTS = "CREATE TABLE items (id, text); INSERT INTO items VALUES (3, 'a'), (2, char(65279, 65533)), (1, char(65533))";
+
+test.each([
+  ['UTF-8', '--table', 'items'],
+  ['UTF-16be', '--table', 'items'],
+  ['UTF-8', '--query', 'SELECT * FROM items ORDER BY id DESC; '],
+  ['UTF-8', '--query', 'WITH a AS (SELECT * FROM items) SELECT * FROM a -- all'],
+])('a stored U+FFFD is kept: %s %s %s', async (encoding, ...flags) => {
+  create(`PRAGMA encoding = '${encoding}'; ${TEXTS}`).close();
+  expect(await load('items', ...flags)).toMatchObject({ code: 0, err: '' });
+  expect((await taken()).map(({ text }) => text)).toEqual(['a', '\uFEFF\uFFFD', '\uFFFD']);
+});
+
+test('text with invalid bytes is refused, unless its column is ignored', async () => {
+  create(`${TEXTS}, (4, CAST(x'e9' AS TEXT))`).close();
+  expect((await load('items', '--table', 'items')).err).toMatch(/row 4 \(id = 4\): column text: .*not valid text/);
+  expect(await load('items', '--table', 'items', '--ignore', 'text')).toMatchObject({ code: 0 });
+  expect((await taken()).map(({ id }) => id)).toEqual([3, 2, 1, 4]);
 });
 
 const ITEMS = 'CREATE TABLE items (id); INSERT INTO items VALUES (1), (2)';

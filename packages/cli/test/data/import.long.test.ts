@@ -94,11 +94,8 @@ describe('reading', () => {
     ['CSV', postgres.CSV, { $date: '2030-01-01T00:00:00Z' }],
     ['JSON Lines', postgres.JSON_LINES.replace('$date', 'date'), { date: '2030-01-01T00:00:00Z' }],
   ])("PostgreSQL's %s", async (_, content, inner) => {
-    expect(await load('payments', content)).toEqual({
-      code: 0,
-      out: 'Imported 3 rows.\n',
-      err: 'warning: column paid_at has microseconds, but a Date keeps only milliseconds\n',
-    });
+    expect(await load('payments', content)).toEqual(failure(/column paid_at: .*has microseconds.*date_trunc/));
+    expect(await load('payments', content.replace('.123456', '.123000'))).toEqual({ code: 0, out: 'Imported 3 rows.\n', err: '' });
     expect((await machine().all()).map(Object.values)).toEqual([
       [2n ** 63n - 1n, 'Zoë said "hi", C:\\new\r\nline', true, new Date('2030-01-31T12:00:00.123Z'), '12345678901234567890.10', 0.1 + 0.2, Uint8Array.of(0, 255), { a: [1, inner] }],
       [2n, '', false, new Date('1900-01-01T00:00Z'), '0.50', 1e-300, new Uint8Array(), '5'],
@@ -197,7 +194,13 @@ describe('reading', () => {
     ['id,at\n1,2030-02-30', /is not a date/],
     ['id,at\n1,2030-02-03 10:00:00', /--utc/],
     ['id,tags\n1,"{1,2}"', /to_json/],
-    ['id,tags\n1,[9007199254740993]', /line 2: .*would become/],
+    ['id,tags\n1,[9007199254740993]', /line 2: .*has the number 9007199254740993, which would be rounded/],
+    ['{"id":1,"price":0.12345678901234567891}', /would be rounded/],
+    ['{"id":1.00000000000000000001}', /would be rounded/],
+    ['{"id":1,"tags":[1.00000000000000000001]}', /would be rounded/],
+    ['id,tags\n1,[1.00000000000000000001]', /would be rounded/],
+    ['{"id":1,"at":"2030-01-01T00:00:00.0001Z"}', /has microseconds/],
+    ['{"id":1,"at":{"$date":"2030-01-01T00:00:00.0001Z"}}', /whole milliseconds/],
     [Buffer.from('id,name\n1,\xE9a', 'latin1'), /line 2: .*file-\d+ is not valid utf-8.*--encoding/],
     [Buffer.from('id,name\n1,é').subarray(0, -1), /line 2: .*not valid utf-8/],
     [Buffer.from('PGCOPY\n\xFF\r\n\0', 'latin1'), /binary dump/],
@@ -233,11 +236,10 @@ describe('reading', () => {
     expect(await machine().all()).toMatchObject([{ name: 'a' }]);
   });
 
-  test('the reals of `sqlite3 -json` are read as a call reads them', async () => {
-    const prices = ['0.98999999999999999111', '3.9599999999999999644', '1.0000000000000000159e+100'];
-    const ran = await load('items', `[${prices.map((price) => `{"id":1,"price":${price}}`).join(',\n')}]\n`, '--decimal', ',');
-    expect(ran).toMatchObject({ code: 0, err: expect.stringMatching(/column price .*nearest number/) });
-    expect((await machine().all()).map(({ price }) => price)).toEqual([0.99, 3.96, 1e100]);
+  test('without types, JSON is not rounded either', async () => {
+    const kept = '{"id":[0.10000000000000001,1.50000000000000000000,1e300,"0.12345678901234567891"]}';
+    expect(await load('anything', `${kept}\n{"id":0.12345678901234567891}`, '--decimal', ',')).toEqual(failure(/line 2: .*would be rounded/));
+    expect(await ids()).toEqual([[0.1, 1.5, 1e300, '0.12345678901234567891']]);
   });
 
   test('a time keeps its offset if the schema takes one', async () => {

@@ -79,13 +79,17 @@ test.each(FIELDS.map(([field, values, fitsCsv = false]) => [field, values, fitsC
   await fc.assert(property, { numRuns: 40 });
 });
 
-test('a number of JSON, however it is spelled', async () => {
+test('a number of JSON, however it is spelled, unless a call would round it', async () => {
   const schema = z.object({ value: z.number() });
   const spelled = fc.stringMatching(/^-?(0|[1-9]\d{0,18})(\.\d{1,25})?([eE][+-]?\d{1,3})?$/);
   const property = fc.asyncProperty(spelled, async (number) => {
     const json = `{"value":${number}}`;
     const expected = await Promise.resolve().then(() => called(schema, json)).catch(() => fc.pre(false));
-    expect(await imported(schema, json, { decimal: ',' })).toEqual(expected);
+    const digitsOf = (each) => each.replace(/e.*|\D/gi, '').replace(/^0+|0+$/g, '');
+    const digits = digitsOf(number);
+    const isKept = [String(expected.value), expected.value.toPrecision(digits.length || 1)].map(digitsOf).includes(digits);
+    const result = await imported(schema, json, { decimal: ',' }).catch((error) => /would be rounded/.exec(error.message)?.[0]);
+    expect(result).toEqual(isKept ? expected : 'would be rounded');
   });
   await fc.assert(property, { numRuns: 300 });
 });
