@@ -118,8 +118,8 @@ const fingerprint = () => {
   return `${hash.digest('hex')} ${process.platform} ${process.arch}\n`;
 };
 
-/** Later versions of Node use better-sqlite3 13, which comes compiled. */
-export const needsCompiler = Number.parseInt(process.versions.node) < 22;
+/** Node.js 22.14 and later use better-sqlite3 13, which comes compiled. */
+export const needsCompiler = Number(process.versions.napi) < 10;
 
 /** The folder of the better-sqlite3 that Node 20 uses. */
 export const sqlite12 = () =>
@@ -133,7 +133,7 @@ export const compileSqlite = async (stdout = process.stdout) => {
   stdout.write('Compiling SQLite for Node.js 20, which takes about a minute\n');
   const code = await run('npm', ['run', '--prefix', sqlite12(), 'install'], nodeHeaders(), stdout);
   if (code !== 0 && !wasInterrupted(code))
-    console.error('SQLite did not compile. Install python3, make and g++, or use Node.js 22 or later.');
+    console.error('SQLite did not compile. Install python3, make and g++, or use Node.js 22.14 or later.');
   return code;
 };
 

@@ -4,7 +4,7 @@ import type { IncomingMessage, Server } from 'node:http';
 import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https';
 import dns from 'node:dns/promises';
 import { isIP, type AddressInfo, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
+import stream, { type Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { formatAddress, GaiosError, type HostPort, type Metrics } from '@gaios/sm-base';
@@ -13,6 +13,13 @@ import type { TransportTls, TransportTuning } from './options.ts';
 import { answerPlainHttp } from './plain-http.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 import { serverTls } from './tls.ts';
+
+// This is the first module of a node that needs a recent built-in, and `duplexPair` is the newest one that a node needs.
+// Gaios imports neither it nor `zlib.crc32` by name, since a missing name is a SyntaxError before any code runs.
+if (!('duplexPair' in stream)) {
+  const detail = `Node.js ${process.versions.node} is too old for Gaios. Install Node.js 22.14, or 24 or later`;
+  throw new GaiosError('UNSUPPORTED_RUNTIME', detail);
+}
 
 // An `import` reads all exports of the module, and `WebSocket` loads undici.
 const { createServer: createHttpServer } = process.getBuiltinModule('node:http');

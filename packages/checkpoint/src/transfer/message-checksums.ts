@@ -1,6 +1,6 @@
 /** Checksums for the messages of a transfer. They cover the header fields as well as the data. */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import type { CheckpointMessageOf } from './messages.ts';
 
 type SendFile = CheckpointMessageOf<'SendFile'>;
@@ -9,11 +9,12 @@ type BlockHashes = CheckpointMessageOf<'BlockHashes'>;
 const FLAGS = { begin: 1, ing: 2, end: 3 } as const;
 
 /** zlib's `crc32` restarts at the initial value if it gets an empty buffer without memory. */
-const continued = (crc: number, bytes: Uint8Array): number => (bytes.length === 0 ? crc : crc32(bytes, crc));
+const continued = (crc: number, bytes: Uint8Array): number =>
+  bytes.length === 0 ? crc : zlib.crc32(bytes, crc);
 
 const crcOf = (numbers: readonly number[], ...parts: readonly Uint8Array[]): number => {
   const header = new Float64Array(numbers);
-  let crc = crc32(new Uint8Array(header.buffer));
+  let crc = zlib.crc32(new Uint8Array(header.buffer));
   for (const part of parts) crc = continued(crc, part);
   return crc;
 };

@@ -5,7 +5,7 @@
  */
 
 import { createHash, type Hash } from 'node:crypto';
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import { GaiosError, type OpenFile } from '@gaios/sm-base';
 import { MANIFEST_BYTES_MAX } from '../base/limits.ts';
 import { checkIsFile, checkRoom, makeDurableFolder, piecesOf, readFile, writeFile } from '../base/file-io.ts';
@@ -40,14 +40,14 @@ const encodeProgress = ({ fileIdx, offset }: Position): Uint8Array => {
   const view = new DataView(bytes.buffer);
   view.setFloat64(0, fileIdx, true);
   view.setFloat64(8, offset, true);
-  view.setUint32(16, crc32(bytes.subarray(0, 16)), true);
+  view.setUint32(16, zlib.crc32(bytes.subarray(0, 16)), true);
   return bytes;
 };
 
 const decodeProgress = (bytes: Uint8Array, { files }: Manifest): Position | undefined => {
   if (bytes.length !== PROGRESS_BYTES) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (view.getUint32(16, true) !== crc32(bytes.subarray(0, 16))) return undefined;
+  if (view.getUint32(16, true) !== zlib.crc32(bytes.subarray(0, 16))) return undefined;
   const [fileIdx, offset] = [view.getFloat64(0, true), view.getFloat64(8, true)];
   if (!Number.isSafeInteger(fileIdx) || fileIdx < 0 || fileIdx > files.length) return undefined;
   if (!Number.isSafeInteger(offset) || offset < 0 || offset > (files[fileIdx]?.size ?? 0)) return undefined;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { nodeFiles, SNAPSHOT_PATH, withFile } from '@gaios/checkpoint';
 import { readSnapshot } from '@gaios/machine/internal';
 import { jsonPieces, pathOf, verifiedPieces, type FoundCheckpoint } from '@gaios/backups/restore/internal';
+import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 import { CliError } from '../failure.ts';
 import Database from 'better-sqlite3';
 
@@ -55,6 +56,7 @@ const OWN_TABLES = `SELECT format('DROP TABLE "%w"', name) FROM sqlite_schema WH
 
 /** A dropped table stays in free pages, so the rest goes into a new file. Unlike VACUUM, VACUUM INTO keeps the row ids. */
 const rebuild = (from: string, to: string): void => {
+  checkAddonVersion();
   const database = new Database(from).unsafeMode();
   try {
     database.exec(`PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA foreign_keys = OFF;

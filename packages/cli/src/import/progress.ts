@@ -1,6 +1,6 @@
 /** How far an import has got. The file is a SQLite database, for its durable writes and for a lock that ends with the process. */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import Database from 'better-sqlite3';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
@@ -23,13 +23,13 @@ export interface Progress {
 const REMEDY = 'Find the last row that the machine has, delete the file, and continue with --from-line';
 
 const encode = (progress: Progress): string =>
-  JSON.stringify({ ...progress, crc32: crc32(JSON.stringify(progress)) });
+  JSON.stringify({ ...progress, crc32: zlib.crc32(JSON.stringify(progress)) });
 
 /** Releases before 0.6.0 wrote no checksum. */
 const decode = (json: string): Progress | undefined => {
   try {
     const { crc32: sum, ...progress } = JSON.parse(json) as Progress & { crc32?: number };
-    return sum === undefined || sum === crc32(JSON.stringify(progress)) ? progress : undefined;
+    return sum === undefined || sum === zlib.crc32(JSON.stringify(progress)) ? progress : undefined;
   } catch {
     return undefined;
   }

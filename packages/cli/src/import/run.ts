@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { printable } from '@gaios/sm-base';
+import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 import { findMachine, listedMachine } from '../calls/machines.ts';
 import { portsOf, usage, type CallFlags } from '../calls/options.ts';
 import { ProgressBar } from '../checkpoint/bar.ts';
@@ -35,6 +36,7 @@ export const importFile = async (
   flags: ImportFlags,
   io: CliIo,
 ): Promise<void> => {
+  checkAddonVersion();
   const [size, isText] = [sizeOf(path), !isDatabase(path)];
   checkFlags(flags, isText);
   const unit = isText ? await unitOf(textOf(path, flags.encoding, () => {})) : 'row';

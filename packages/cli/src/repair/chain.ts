@@ -5,7 +5,7 @@
  * log from instance 1 gives them.
  */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 
 const POLYNOMIAL = 0xedb88320;
 const ZEROS = new Uint8Array(1 << 16);
@@ -25,7 +25,7 @@ export const differenceAfter = (difference: number, bytes: number): number => {
   let [a, b] = [difference >>> 0, 0];
   for (let left = bytes; left > 0; left -= ZEROS.length) {
     const piece = left < ZEROS.length ? ZEROS.subarray(0, left) : ZEROS;
-    [a, b] = [crc32(piece, a), crc32(piece, b)];
+    [a, b] = [zlib.crc32(piece, a), zlib.crc32(piece, b)];
   }
   return (a ^ b) >>> 0;
 };

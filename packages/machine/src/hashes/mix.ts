@@ -3,7 +3,7 @@
  * many a command does. Nodes of different releases compare them: to change one, raise `SCHEME` in node's `audits/`.
  */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 
 /** From this length on, zlib is faster than a loop, despite the cost of the call. */
 const LONG = 64;
@@ -17,14 +17,14 @@ export const mix = (hash: number, word: number): number => {
 
 export const mixBytes = (hash: number, bytes: Uint8Array): number => {
   let mixed = mix(hash, bytes.length);
-  if (bytes.length >= LONG) return mix(mixed, crc32(bytes));
+  if (bytes.length >= LONG) return mix(mixed, zlib.crc32(bytes));
   for (let at = 0; at < bytes.length; at++) mixed = mix(mixed, bytes[at] as number);
   return mixed;
 };
 
 export const mixText = (hash: number, text: string): number => {
   let mixed = mix(hash, text.length);
-  if (text.length >= LONG) return mix(mixed, crc32(text));
+  if (text.length >= LONG) return mix(mixed, zlib.crc32(text));
   for (let at = 0; at < text.length; at++) mixed = mix(mixed, text.charCodeAt(at));
   return mixed;
 };

@@ -7,7 +7,7 @@ import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, openSync, re
 import { join } from 'node:path';
 import { clearInterval, setInterval } from 'node:timers';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import { labelLateWork, lateWorkLabel } from '@gaios/machine/internal';
 import type { Logger } from '@gaios/sm-base';
 import type { HandlerRun, Hang, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
@@ -253,7 +253,7 @@ const isOfHandler = (kind: string): kind is HandlerRun['kind'] => HANDLER_KINDS.
 const readNote = (path: string): Note | undefined => {
   try {
     const { crc32: sum, ...note } = JSON.parse(readFileSync(path, 'utf8')) as Note & { crc32?: number };
-    const isIntact = sum === undefined || sum === crc32(JSON.stringify(note));
+    const isIntact = sum === undefined || sum === zlib.crc32(JSON.stringify(note));
     return isIntact && KINDS.includes(note.kind) ? note : undefined;
   } catch {
     return undefined;

@@ -2,12 +2,14 @@
 
 import { rmSync, statSync } from 'node:fs';
 import Database from 'better-sqlite3';
+import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 
 /** Runs `steps` in a read transaction, and closes the database when they end. */
 export function* readingFile<Step, Result>(
   path: string,
   steps: (database: Database.Database) => Generator<Step, Result>,
 ): Generator<Step, Result> {
+  checkAddonVersion();
   const database = new Database(path, { readonly: true, fileMustExist: true });
   try {
     try {

@@ -9,6 +9,7 @@
 
 import Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
+import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 
 import type { ConnectionOptions } from './connection-options.ts';
 import { codeOf, toGaiosError, type Facts } from '../base/errors.ts';
@@ -42,6 +43,7 @@ const READER_LOCK_MS = 1_000;
  * @throws GaiosError
  */
 export const openConnection = (path: string, options: OpeningOptions, isShared = false): Connection => {
+  checkAddonVersion();
   const facts = { ...options.owner, path };
   return openUnlessDamaged(path, facts, () => openOnce(path, options, facts, isShared));
 };

@@ -5,7 +5,7 @@
  * The stored form has `JOURNAL_BYTES`: a CRC-32 of the rest, each record after its length in two bytes, and then zeros.
  */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import { decodeState } from '@gaios/codec';
 import { encodeOwn } from '@gaios/codec/internal';
 import type { StoredSession } from '@gaios/machine';
@@ -113,7 +113,7 @@ export class SessionJournal {
     return () => {
       const stored = Buffer.alloc(JOURNAL_BYTES);
       this.#bytes?.copy(stored, 0, 0, length);
-      stored.writeUInt32BE(crc32(stored.subarray(CRC_BYTES)));
+      stored.writeUInt32BE(zlib.crc32(stored.subarray(CRC_BYTES)));
       return stored;
     };
   }
@@ -173,4 +173,4 @@ export const DAMAGED_JOURNAL = 'the row of gaios_journal does not match its chec
 export const isSoundJournal = (stored: unknown): stored is Buffer =>
   Buffer.isBuffer(stored) &&
   stored.length === JOURNAL_BYTES &&
-  stored.readUInt32BE() === crc32(stored.subarray(CRC_BYTES));
+  stored.readUInt32BE() === zlib.crc32(stored.subarray(CRC_BYTES));

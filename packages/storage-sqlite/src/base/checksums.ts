@@ -1,6 +1,6 @@
 /** CRC-32 over everything that is stored, including its place, so that data in the wrong place is noticed too. */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 
 /** Each number is summed as eight bytes. The longest row has eleven. */
 const scratch = Buffer.alloc(16 * 8);
@@ -14,10 +14,10 @@ export function checksumOf(
 ): number {
   let at = scratch.writeDoubleLE(tag, 0);
   for (const number of numbers) at = scratch.writeDoubleLE(number, at);
-  let checksum = crc32(scratch.subarray(0, at));
+  let checksum = zlib.crc32(scratch.subarray(0, at));
   for (const part of rest) {
     scratch.writeDoubleLE(part.length, 0); // so that bytes cannot move from one part to the next
-    checksum = extend(crc32(firstNumber, checksum), part);
+    checksum = extend(zlib.crc32(firstNumber, checksum), part);
   }
   return checksum;
 }
@@ -25,20 +25,21 @@ export function checksumOf(
 /** The length is summed too, because a CRC-32 can miss trailing zeros: it ignores those after FF FF FF FF. */
 export function valueChecksum(value: Uint8Array): number {
   const { length } = value;
-  return extend(lengthChecksums[length] ?? lengthChecksum(length), value);
+  if (length >= lengthChecksums.length) return extend(lengthChecksum(length), value);
+  return extend((lengthChecksums[length] ||= lengthChecksum(length)), value);
 }
 
 /** zlib treats an empty buffer without memory as a request to start anew. */
 function extend(checksum: number, part: string | Uint8Array): number {
-  return part.length === 0 ? checksum : crc32(part, checksum);
+  return part.length === 0 ? checksum : zlib.crc32(part, checksum);
 }
 
 function lengthChecksum(length: number): number {
   scratch.writeDoubleLE(length, 0);
-  return crc32(firstNumber);
+  return zlib.crc32(firstNumber);
 }
 
 /**
- * Checksums of the usual lengths, computed in advance: a second call of `crc32` for each value would double its cost.
+ * Checksums of the usual lengths, each computed once: a second call of `crc32` for each value would double its cost.
  */
-const lengthChecksums = Uint32Array.from({ length: 2048 }, (_, length) => lengthChecksum(length));
+const lengthChecksums = new Uint32Array(2048);

@@ -4,7 +4,7 @@ import { existsSync, statfsSync } from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import type { ErrorCode, LogRecord } from '@gaios/sm-base';
 import { INODES_MIN, roomOf } from '@gaios/sm-base/internal';
-import { checkAddonVersion } from './addon-version.ts';
+import { checkAddonVersion, runsVersion13 } from './addon-version.ts';
 import { formatVersion } from './format.ts';
 import { isShortage } from './shortage.ts';
 
@@ -60,10 +60,9 @@ function isOfBundledAddon(error: unknown): boolean {
 
 /** Package managers that run install scripts only on request leave version 12 uncompiled, and barely mention it. */
 function notCompiled(error: unknown, facts: Readonly<Record<string, unknown>>): GaiosError {
-  const way =
-    Number.parseInt(process.versions.node) < 22
-      ? 'let better-sqlite3 run its install script (npm install-scripts approve, pnpm approve-builds), then run `npm rebuild better-sqlite3 --ignore-scripts=false`'
-      : 'run `npm install better-sqlite3@13`, which comes compiled for most systems (docs/installing.md)';
+  const way = runsVersion13()
+    ? 'run `npm install better-sqlite3@13`, which comes compiled for most systems (docs/installing.md)'
+    : 'let better-sqlite3 run its install script (npm install-scripts approve, pnpm approve-builds), then run `npm rebuild better-sqlite3 --ignore-scripts=false`. Node.js 22.14 and later need no compiler';
   const detail = `SQLite is not compiled for Node.js ${process.version}: ${way}`;
   return new GaiosError('STORAGE_NOT_COMPILED', detail, { facts, cause: error });
 }

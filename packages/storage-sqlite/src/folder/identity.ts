@@ -12,7 +12,7 @@
 
 import { readFileSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import { exists, replaceFile } from './files.ts';
 
 /** Distinguishes a file from its copies. */
@@ -106,5 +106,5 @@ export function asideName(folder: string, storageId: string): string {
 }
 
 function sumOf(text: string): string {
-  return crc32(text).toString(16).padStart(8, '0');
+  return zlib.crc32(text).toString(16).padStart(8, '0');
 }

@@ -16,7 +16,7 @@
 import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import type { GaiosError } from '@gaios/sm-base';
 import { checkFormat, damaged } from '../base/errors.ts';
 import { formatVersion } from '../base/format.ts';
@@ -139,12 +139,12 @@ function lineOf({ nodeId, storageId }: MarkerFacts): string {
 }
 
 function sumOf(text: string): string {
-  return crc32(text).toString(16).padStart(8, '0');
+  return zlib.crc32(text).toString(16).padStart(8, '0');
 }
 
 function writeSlot(bytes: Buffer, at: number, commit: number, storageId: string): void {
   bytes.writeDoubleLE(commit, at);
-  bytes.writeUInt32LE(crc32(storageId, crc32(bytes.subarray(at, at + 8))), at + 8);
+  bytes.writeUInt32LE(zlib.crc32(storageId, zlib.crc32(bytes.subarray(at, at + 8))), at + 8);
 }
 
 function readSlot(bytes: Buffer, slot: number, storageId: string): number | undefined {

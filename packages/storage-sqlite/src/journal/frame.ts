@@ -13,7 +13,7 @@
  * nobody can craft a value that looks like a frame.
  */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import type { GroupMeta, GroupWrite, LogRecord } from '@gaios/sm-base';
 import { valueChecksum } from '../base/checksums.ts';
 import { viewOf } from './buffer.ts';
@@ -145,7 +145,7 @@ export class FrameEncoder {
     view.setUint32(at + 20, encoded.writes.length + (encoded.nodeRecord ? 1 : 0), true);
     view.setUint8(at + 23, commit - 1 - durable);
     view.setFloat64(at + 24, commit, true);
-    view.setUint32(at + 8, crc32(bytes.subarray(at + 12, headsEnd)), true);
+    view.setUint32(at + 8, zlib.crc32(bytes.subarray(at + 12, headsEnd)), true);
     slice.length += length;
     return { commit, durable, slice, at, length, valuesWhole: true };
   }
@@ -217,7 +217,7 @@ export function frameAt(bytes: Buffer, at: number, salt: Buffer): Frame | undefi
   const headsBytes = view.getUint32(at + 12, true);
   const length = view.getUint32(at + 16, true);
   if (headsBytes < headerBytes || headsBytes > length || at + length > bytes.length) return undefined;
-  if (crc32(bytes.subarray(at + 12, at + headsBytes)) !== view.getUint32(at + 8, true)) return undefined;
+  if (zlib.crc32(bytes.subarray(at + 12, at + headsBytes)) !== view.getUint32(at + 8, true)) return undefined;
   const slice = { bytes, view, at, bufferAt: 0, fileAt: at, length };
   const commit = view.getFloat64(at + 24, true);
   const durable = commit - 1 - view.getUint8(at + 23);

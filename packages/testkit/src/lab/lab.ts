@@ -28,7 +28,7 @@ import {
 } from '@gaios/core';
 import { changesConfiguration, decodeBatch, encodeBatch, SYSTEM_SM_ID, type LogRecord } from '@gaios/sm-base';
 import * as core from '@gaios/core';
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import { loadCheckpoint, newMachine, settledBy, startingPoint, takeCheckpoint } from './checkpoints.ts';
 import { labTuning, type LabRestore, type LabNode, type LabOptions, type Letter } from './types.ts';
 import type { LabObserver } from './observer.ts';
@@ -332,7 +332,7 @@ export class Lab {
       promised: ballot,
       promisedTo: storageId,
       chosenUpTo: 1,
-      checksum: crc32(value),
+      checksum: zlib.crc32(value),
       minChosen: 1,
       configuration: encodeConcluded({ configuration: { gid, version: 1, members }, ballot }),
     };
@@ -378,7 +378,7 @@ export class Lab {
         frame: encodeBatch,
         unframe: decodeBatch,
         changesConfiguration,
-        chain: (checksum, value) => crc32(value, checksum),
+        chain: (checksum, value) => zlib.crc32(value, checksum),
       },
     };
   }
@@ -531,7 +531,7 @@ export class Lab {
     const configuration = configurationAfter(node.configuration, instanceId, proposals);
     if (configuration !== node.configuration) node.configurationBallot = ballot;
     node.configuration = configuration;
-    node.checksum = crc32(value, node.checksum);
+    node.checksum = zlib.crc32(value, node.checksum);
     node.executedUpTo = instanceId;
     this.#observer?.executed(
       node.nodeId,

@@ -3,7 +3,7 @@
  * Tests inject failures here.
  */
 
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import { GaiosError } from '@gaios/sm-base';
 import type {
   ChosenValue,
@@ -268,7 +268,7 @@ export class MemoryDisk {
 
 /** zlib takes an empty buffer without memory behind it as a request for the initial checksum. */
 export function checksumOf(value: Uint8Array): number {
-  return value.length === 0 ? 0 : crc32(value);
+  return value.length === 0 ? 0 : zlib.crc32(value);
 }
 
 function putRecord(group: Group, record: LogRecord): void {

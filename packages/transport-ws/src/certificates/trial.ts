@@ -1,6 +1,6 @@
 /** Lets a node's TLS material shake hands with itself, in memory. OpenSSL has many more rules than this package could check. */
 
-import { duplexPair } from 'node:stream';
+import stream from 'node:stream';
 import { connect, createServer } from 'node:tls';
 import { trustAnchors } from '../tls.ts';
 import type { TlsOptions } from './types.ts';
@@ -8,7 +8,7 @@ import type { TlsOptions } from './types.ts';
 /** Why a peer with the same `ca` would refuse the certificate, if it would. Names are not checked. */
 export const whyTlsRefuses = ({ ca, cert, key }: TlsOptions): Promise<string | undefined> => {
   const options = { ca: trustAnchors(ca), cert, key, minVersion: 'TLSv1.3' } as const;
-  const [serverEnd, clientEnd] = duplexPair();
+  const [serverEnd, clientEnd] = stream.duplexPair();
   const server = createServer({ ...options, requestCert: true });
   server.emit('connection', serverEnd);
   const client = connect({ ...options, socket: clientEnd, checkServerIdentity: () => undefined });

@@ -16,7 +16,7 @@
  */
 
 import { createHmac, timingSafeEqual, type KeyObject } from 'node:crypto';
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 
 export const frameVersion = 1;
 
@@ -102,7 +102,7 @@ function macOf(key: KeyObject, frame: Uint8Array, body: Uint8Array, prefix?: Uin
 
 /** zlib treats an empty buffer without memory as a request to start anew. */
 function continued(bytes: Uint8Array, checksum: number): number {
-  return bytes.length === 0 ? checksum : crc32(bytes, checksum);
+  return bytes.length === 0 ? checksum : zlib.crc32(bytes, checksum);
 }
 
 const start = Buffer.alloc(crcAt);
@@ -110,7 +110,7 @@ const start = Buffer.alloc(crcAt);
 /** The CRC of bytes 0 … 7. They are copied one by one, because a view for each frame costs more, as does `copy`. */
 function startChecksum(frame: Buffer): number {
   for (let at = 0; at < crcAt; at++) start[at] = frame[at]!;
-  return crc32(start);
+  return zlib.crc32(start);
 }
 
 /** `websocket`: the message violates the WebSocket protocol or the limits set for it. */

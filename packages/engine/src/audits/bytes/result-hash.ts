@@ -4,7 +4,7 @@
  */
 
 import { types } from 'node:util';
-import { crc32 } from 'node:zlib';
+import zlib from 'node:zlib';
 import { EXECUTED_BEFORE } from '@gaios/sm-base';
 
 /** So many values of a result count. A text or a byte array takes one more for each `BYTES_PER_VALUE`. */
@@ -111,8 +111,11 @@ export class ResultHash {
     if (length >= LONG) {
       const end = Math.max(0, this.#valuesLeft + 1) * BYTES_PER_VALUE;
       this.#valuesLeft -= Math.floor(length / BYTES_PER_VALUE);
-      if (length <= end) return crc32(value);
-      return mix(length, crc32(typeof value === 'string' ? value.slice(0, end) : value.subarray(0, end)));
+      if (length <= end) return zlib.crc32(value);
+      return mix(
+        length,
+        zlib.crc32(typeof value === 'string' ? value.slice(0, end) : value.subarray(0, end)),
+      );
     }
     let hash = mix(9, length);
     if (typeof value === 'string') for (let at = 0; at < length; at++) hash = mix(hash, value.charCodeAt(at));
