@@ -116,12 +116,19 @@ const AS_NODE_DOES = {
   logOverride: { 'unsupported-dynamic-import': 'warning' },
 } satisfies Esbuild.BuildOptions;
 
+/** @throws GaiosError INVALID_RELEASE */
 const isEsModule = (path: string): boolean => {
   if (/\.[cm][jt]s$/.test(path)) return /\.m[jt]s$/.test(path);
   const manifest = join(projectOf(dirname(path)), 'package.json');
   if (!/\.[jt]sx?$/.test(path) || !existsSync(manifest)) return false;
   // Node.js allows a byte order mark, which `trim` removes.
-  return (JSON.parse(readFileSync(manifest, 'utf8').trim()) as { type?: unknown }).type === 'module';
+  const text = readFileSync(manifest, 'utf8').trim();
+  try {
+    return (JSON.parse(text) as { type?: unknown } | null)?.type === 'module';
+  } catch (error) {
+    const why = `it is not valid JSON (${(error as Error).message})`;
+    throw refusal([{ file: 'package.json', text: why }], dirname(manifest));
+  }
 };
 
 /** The URL of the file `to`, as the module `from` would write it. */

@@ -249,6 +249,24 @@ test('a server is built although its file begins with a byte order mark', async 
   });
 });
 
+test.each(['broken/server.js', 'outer.mjs'])(
+  'a package.json that is not valid JSON is named: %s',
+  async (entry) => {
+    mkdirSync(join(folder, 'broken'), { recursive: true });
+    writeFileSync(join(folder, 'broken/package.json'), '{ "type": "module", }');
+    writeFileSync(join(folder, 'broken/server.js'), 'export const stateMachines = () => [];');
+    writeFileSync(join(folder, 'outer.mjs'), `export * from './broken/server.js';`);
+    const { code, err } = await gaios([
+      'build',
+      join(folder, entry),
+      '--out',
+      join(folder, 'broken/out/server.mjs'),
+    ]);
+    expect([code, err]).toEqual([2, expect.stringMatching(/broken\/package\.json.*JSON/)]);
+    expect(err).not.toMatch(/^ +at /m);
+  },
+);
+
 test('a server that begins with #! can be built again', async () => {
   const server = join(folder, 'program.mjs');
   writeFileSync(server, `#!/usr/bin/env node\r\n${NAMES_RELEASE}\r\n`);
