@@ -10,30 +10,41 @@ afterEach(() => void jest.restoreAllMocks());
 const found = (...addresses: string[]): dns.LookupAddress[] =>
   addresses.map((address) => ({ address, family: 4 }));
 
-test('while the pool is full, the known addresses take turns, and no further lookup is made', async () => {
-  jest.spyOn(crypto, 'randomBytes').mockImplementation(() => {});
+/** Returns the callbacks of the lookups that need a name server. Those of localhost end at once, unless they queue. */
+const holdLookups = (areQueued: boolean): Callback[] => {
   const asked: Callback[] = [];
-  jest.spyOn(dns, 'lookup').mockImplementation((...given) => void asked.push(given.at(-1) as Callback));
-  const lookup = rotatingLookup();
-  const dial = (): Promise<unknown> =>
-    new Promise((resolve) => lookup('gaios.test', {}, (error, address) => resolve(error ?? address)));
-  const first = dial();
-  asked[0](null, found('127.0.0.1', '127.0.0.2'));
-  expect([await first, await dial(), await dial()]).toEqual(['127.0.0.1', '127.0.0.2', '127.0.0.1']);
-  expect(asked).toHaveLength(2);
+  jest.spyOn(dns, 'lookup').mockImplementation((name, ...given) => {
+    if (name !== 'localhost') asked.push(given.at(-1) as Callback);
+    else if (!areQueued) setImmediate(given.at(-1) as Callback, null, []);
+  });
+  return asked;
+};
 
-  asked[1](null, found('127.0.0.3'));
-  expect([await dial(), asked.length]).toEqual(['127.0.0.3', 3]);
+test.each(['hashes', 'lookups'])(
+  'behind other %s, the known addresses take turns, and no further lookup is made',
+  async (work) => {
+    if (work === 'hashes') jest.spyOn(crypto, 'randomBytes').mockImplementation(() => {});
+    const asked = holdLookups(work === 'lookups');
+    const lookup = rotatingLookup();
+    const dial = (): Promise<unknown> =>
+      new Promise((resolve) => lookup('gaios.test', {}, (error, address) => resolve(error ?? address)));
+    const first = dial();
+    asked[0](null, found('127.0.0.1', '127.0.0.2'));
+    expect([await first, await dial(), await dial()]).toEqual(['127.0.0.1', '127.0.0.2', '127.0.0.1']);
+    expect(asked).toHaveLength(2);
 
-  asked[2](null, found('127.0.0.3'));
-  const failed = dial();
-  asked[3](new Error('ENOTFOUND'), []);
-  expect(await failed).toEqual(new Error('ENOTFOUND'));
-});
+    asked[1](null, found('127.0.0.3'));
+    expect([await dial(), asked.length]).toEqual(['127.0.0.3', 3]);
+
+    asked[2](null, found('127.0.0.3'));
+    const failed = dial();
+    asked[3](new Error('ENOTFOUND'), []);
+    expect(await failed).toEqual(new Error('ENOTFOUND'));
+  },
+);
 
 test('a name that has moved is not dialled at its former address while the name server is slow', async () => {
-  const asked: Callback[] = [];
-  jest.spyOn(dns, 'lookup').mockImplementation((...given) => void asked.push(given.at(-1) as Callback));
+  const asked = holdLookups(false);
   const lookup = rotatingLookup();
   const dial = (): Promise<unknown> =>
     new Promise((resolve) => lookup('gaios.test', {}, (_, address) => resolve(address)));

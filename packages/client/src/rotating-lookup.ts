@@ -1,8 +1,8 @@
 /**
  * Node.js always dials the first address of a name, even if the node there is frozen. This gives each address its turn.
- * A lookup may queue behind the application's work in libuv's pool, while a lock waits for its renewal. So the last known
- * addresses are used if a lookup is late. A slow name server is awaited: a former address may belong to a stranger now,
- * whose refusal would fail the waiting calls.
+ * A lookup may queue behind the application's work or lookups in libuv's pool, while a lock waits for its renewal. So the
+ * last known addresses are used if a lookup is late. A slow name server is awaited: a former address may belong to a stranger
+ * now, whose refusal would fail the waiting calls.
  */
 
 import crypto from 'node:crypto';
@@ -44,14 +44,30 @@ export const rotatingLookup = (): LookupFunction => {
         late.add(name);
         answer(last);
       }, WAIT_MS);
-    dns.lookup(name, { ...options, all: true }, (error, found) => {
-      clearTimeout(timer);
-      if (error === null) known.set(name, found);
-      if (isLate) late.delete(name);
-      else if (error === null) answer(found);
-      else callback(error, []);
-    });
-    // This task queues behind the lookup, so its end shows that the pool has begun the lookup.
-    if (timer !== undefined) crypto.randomBytes(1, () => clearTimeout(timer));
+    const lookUp = (): void =>
+      dns.lookup(name, { ...options, all: true }, (error, found) => {
+        clearTimeout(timer);
+        if (error === null) known.set(name, found);
+        if (isLate) late.delete(name);
+        else if (error === null) answer(found);
+        else callback(error, []);
+      });
+    if (timer === undefined) lookUp();
+    else whenBegun(lookUp, () => clearTimeout(timer));
   };
+};
+
+/**
+ * Queues a lookup between two quick tasks, whose ends show that the pool has begun it. libuv lets lookups have only half of
+ * its threads, and other tasks pass those that wait. So the first task is a lookup that needs no name server, which frees
+ * such a thread for the next in line. The second one shows that no other work is ahead.
+ */
+const whenBegun = (lookUp: () => void, begun: () => void): void => {
+  let left = 2;
+  const ended = (): void => {
+    if (--left === 0) begun();
+  };
+  dns.lookup('localhost', {}, ended);
+  lookUp();
+  crypto.randomBytes(1, ended);
 };
