@@ -109,7 +109,7 @@ test('a second process on an empty folder fails before it joins, and a failed st
   expect([first.status, second.reason.code]).toEqual(['fulfilled', 'STORAGE_LOCKED']);
 }, 60_000);
 
-test('after SIGTERM, a start that waits for its cluster frees its folder, and does not reject', async () => {
+test('after SIGTERM, a start that waits for its cluster frees its folder, and does not reject at once', async () => {
   const { discover, run } = await prepare(2);
   let outcome = 'pending';
   const stays = () => {};
@@ -128,22 +128,31 @@ test('after SIGTERM, a start that waits for its cluster frees its folder, and do
   expect(outcome).toBe('pending');
 }, 60_000);
 
-test('such a start rejects once the listener has finished its work, if the process is still there', async () => {
-  const { discover } = await prepare(2);
-  const dataDir = mkdtempSync(join(tmpdir(), 'gaios-discover-'));
-  closesLater(() => rmSync(dataDir, { recursive: true, force: true }));
-  const program = `
+test.each([
+  ['once the listener has finished its work', 'undefined'],
+  ['also if a pool keeps the process alive until then', 'setInterval(() => {}, 1_000)'],
+])(
+  'such a start rejects %s',
+  async (_, pool) => {
+    const { discover } = await prepare(2);
+    const dataDir = mkdtempSync(join(tmpdir(), 'gaios-discover-'));
+    closesLater(() => rmSync(dataDir, { recursive: true, force: true }));
+    const program = `
     import { Node } from '${new URL('../../../node/dist/index.js', import.meta.url).href}';
     process.on('SIGTERM', () => setTimeout(() => console.log('finished'), 1_000));
+    const pool = ${pool};
     const starting = Node.run(${JSON.stringify({ discover, dataDir })});
     process.kill(process.pid, 'SIGTERM');
-    await starting.catch((error) => console.log(error.code));`;
-  const { stdout, status } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
-    encoding: 'utf8',
-    timeout: 50_000,
-  });
-  expect([stdout, status]).toEqual(['finished\nABORTED\n', 0]);
-}, 60_000);
+    await starting.catch((error) => console.log(error.code));
+    clearInterval(pool);`;
+    const { stdout, status } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+      encoding: 'utf8',
+      timeout: 50_000,
+    });
+    expect([stdout, status]).toEqual(['finished\nABORTED\n', 0]);
+  },
+  60_000,
+);
 
 test('an empty node says why the cluster refuses it', async () => {
   const { discover, run } = await prepare(2, { secret: 'the secret of this cluster' });

@@ -93,6 +93,21 @@ test.each([
     'SIGINT',
   ],
   [
+    'a library that exits if nobody else listens finds itself alone after the hand-over',
+    `node('a', 10, () => setTimeout(() => (say(process.listenerCount('SIGTERM')), done()), 200)); process.once('SIGTERM', () => {})`,
+    'a 0 7',
+  ],
+  [
+    'a node that has started during the hand-over hears the next signal',
+    `node('a', 10, () => (node('b', 10), setTimeout(stop, 200))); process.once('SIGTERM', () => {})`,
+    'a b SIGTERM',
+  ],
+  [
+    'so does one that has started after it',
+    `node('a', 10, () => setTimeout(() => (node('b', 10), stop()), 200)); process.once('SIGTERM', () => {})`,
+    'a b SIGTERM',
+  ],
+  [
     'no listener is left once the node has handed over and closed',
     `const close = node('a', 10, () => (close(), setTimeout(() => say(process.listenerCount('SIGTERM'))), done())); process.once('SIGTERM', () => {})`,
     'a 0 7',

@@ -4,7 +4,7 @@
  * container ignores it then, as it would have before. A worker thread gets no signals.
  */
 
-import { nextTick } from './system-ports.ts';
+import { nextTick, systemClock } from './system-ports.ts';
 
 type HandOver = () => Promise<void>;
 
@@ -44,12 +44,15 @@ const exitHookCount = (): number => {
 
 /**
  * The listener comes first, so it sees all others. It treats each signal alike, also the one that a framework raises when it
- * has removed its own listener. It stays while a node is open, because Node.js drops a signal that is under way when the
- * last listener goes.
+ * has removed its own listener. It goes when all nodes have handed over, since a library may end the process only if nobody
+ * else listens.
  */
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
   const finished = new WeakSet<HandOver>();
+  const leave = (): void => {
+    if ([...nodes].every((handOver) => finished.has(handOver))) process.off('SIGTERM', listener);
+  };
   const stop = async (): Promise<void> => {
     const isHandled = process.listenerCount('SIGTERM') > exitHookCount() + 1;
     const pending = [...nodes].filter((handOver) => !finished.has(handOver));
@@ -63,6 +66,8 @@ const listen = (): Listener => {
     release();
     // The warnings of the hand-over are printed in the next tick.
     if (!isHandled) nextTick(() => process.off('SIGTERM', listener).kill(process.pid, 'SIGTERM'));
+    // Node.js drops a signal that is under way when the last listener goes. A whole turn of the event loop delivers it.
+    else systemClock.defer(() => systemClock.defer(leave));
   };
   const listener = Object.assign(() => void stop(), { [NODES]: nodes });
   process.prependListener('SIGTERM', listener);

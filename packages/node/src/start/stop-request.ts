@@ -1,10 +1,13 @@
 /** Hears the platform's request to stop, from the first line of `Node.run` on, and passes it to the autopilot once that runs. */
 
 import type { Autopilot } from '@gaios/autopilot/internal';
-import { onStopSignal } from '@gaios/engine/internal';
+import { onStopSignal, systemClock } from '@gaios/engine/internal';
 import type { NodeOptions } from '@gaios/operations/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
+
+/** How long the program's own listener may work before the start rejects. Docker kills a process after this time. */
+const IDLE_WAIT_MS = 10_000;
 
 export class StopRequest {
   readonly #controller = new AbortController();
@@ -37,10 +40,20 @@ export class StopRequest {
     return aborted && (error === reason || (error instanceof Error && error.cause === reason));
   }
 
-  /** Resolves when the process has no work left. A simulated process is never idle. */
+  /**
+   * Resolves when the process has no work left. The wait is limited, since that work may be a pool that the program closes
+   * only after the rejection. A simulated process is never idle.
+   */
   processIdle(): Promise<void> {
     return new Promise((resolve) => {
-      if (!this.#isSimulated) process.once('beforeExit', () => resolve());
+      if (this.#isSimulated) return;
+      const end = (): void => {
+        timer.cancel();
+        process.off('beforeExit', end);
+        resolve();
+      };
+      const timer = systemClock.setTimer(IDLE_WAIT_MS, end);
+      process.on('beforeExit', end);
     });
   }
 
