@@ -1,4 +1,4 @@
-/** The oldest versions of Node.js that `engines` allows, and older ones. Needs the npm registry, which has their binaries. */
+/** The oldest versions of Node.js that `engines` allows and conda-forge has built, and older ones. */
 
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,8 +12,7 @@ import { freePorts, Project, root } from './project.ts';
 
 const LONG_MS = 300_000;
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-oldest-')));
-const { engines, dependencies } = manifestOf(root);
-const [OLDEST_20, OLDEST_22] = engines.node.match(/\d+\.\d+/g).map((each) => `${each}.0`);
+const { dependencies } = manifestOf(root);
 const SQLITE_13 = join(root, 'scripts/better-sqlite3/node_modules/better-sqlite3-13');
 
 beforeAll(() => assembleCode(join(folder, 'dist')), LONG_MS);
@@ -23,9 +22,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }), LONG_MS);
 /** A project with Gaios, and with a real better-sqlite3 in place of the one that chooses. `./node` has this version. */
 const projectOn = async (version: string, sqlite: string): Promise<Project> => {
   const project = new Project(join(folder, version));
-  const binary = `node-linux-${process.arch}`;
-  await project.run(`npm install --no-audit --prefer-offline --prefix runtime ${binary}@${version}`);
-  symlinkSync(`runtime/node_modules/${binary}/bin/node`, join(project.folder, 'node'));
+  await project.run(`micromamba create -y -q -p "$PWD/runtime" -c conda-forge nodejs=${version}`);
+  symlinkSync('runtime/bin/node', join(project.folder, 'node'));
   const modules = join(project.folder, 'node_modules');
   cpSync(join(folder, 'dist'), join(modules, 'gaios/dist'), { recursive: true });
   cpSync(join(root, 'package.json'), join(modules, 'gaios/package.json'));
@@ -40,11 +38,11 @@ const projectOn = async (version: string, sqlite: string): Promise<Project> => {
 const GAIOS = './node node_modules/gaios/dist/bin.js';
 
 for (const [version, sqlite] of [
-  [OLDEST_20, sqlite12()],
-  [OLDEST_22, SQLITE_13],
+  ['20.19.3', sqlite12()],
+  ['22.17.0', SQLITE_13],
 ])
   // With `other-node`, version 12 is compiled.
-  needs('/proc', 'other-node')(
+  needs('/proc', 'micromamba', 'other-node')(
     `a cluster runs on Node.js ${version}, and every command loads`,
     async () => {
       const project = await projectOn(version, sqlite);
@@ -56,8 +54,8 @@ for (const [version, sqlite] of [
     LONG_MS,
   );
 
-for (const version of ['22.0.0', '22.13.1'])
-  needs('/proc')(
+for (const version of ['22.4.0', '22.13.0'])
+  needs('/proc', 'micromamba')(
     `on Node.js ${version}, a node and an import name the version to install`,
     async () => {
       const project = await projectOn(version, SQLITE_13);

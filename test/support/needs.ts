@@ -38,6 +38,7 @@ const requirements = {
   ip: program('iproute2', 'ip', '-V'),
   'kube-apiserver': program('kubernetes-server of conda-forge', 'kube-apiserver', '--version'),
   kubectl: program('kubernetes-client of conda-forge', 'kubectl', 'version', '--client'),
+  micromamba: program('micromamba', 'micromamba', '--version'),
   openssl: program('openssl', 'openssl', 'version'),
   postgres: {
     isMet: () => existsSync(`${postgresFolder()}/initdb`),
