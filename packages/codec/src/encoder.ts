@@ -6,7 +6,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import { Encoded } from './encoded.ts';
 import * as cbor from './format.ts';
-import { describeUnknown, kindOf } from './kinds.ts';
+import { describeUnknown, isObserver, kindOf } from './kinds.ts';
 import {
   LazyArray,
   LazyBytes,
@@ -194,7 +194,9 @@ export class Encoder {
     const property = Object.getOwnPropertyDescriptor(source, key);
     if (property?.enumerable !== true) this.refuse('it is not enumerable; use an ordinary property');
     if (property.value === undefined && !('value' in property))
-      this.refuse('it is a getter or a setter; use an ordinary property');
+      return isObserver(Reflect.get(property, 'get'))
+        ? Reflect.get(source, key)
+        : this.refuse('it is a getter or a setter; use an ordinary property');
     const reason = this.options.inspector?.property(source, property);
     return reason === undefined ? property.value : this.refuse(reason);
   }
@@ -300,7 +302,7 @@ export class Encoder {
   }
 
   private openCollection(kind: 'map' | 'set', collection: ReadonlySet<unknown>): void {
-    if (keysOf(collection).length > 0)
+    if (keysOf(collection).length > (isObserver(collection[Symbol.iterator]) ? 1 : 0))
       this.refuse(`it is a ${kind} with properties; use its methods to add entries`);
     const { size } = collection;
     this.writeHead(kind, size);

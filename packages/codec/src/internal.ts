@@ -8,3 +8,4 @@ export { LargeMap } from './large-map.ts';
 export { partsOf, type KeptEntries, type Pinned } from './lazy.ts';
 export { countExactFits, WRITE_LOOP_MAX } from './text.ts';
 export { INITIAL_BYTES } from './writer.ts';
+export { OBSERVER } from './kinds.ts';

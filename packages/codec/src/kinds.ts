@@ -87,3 +87,8 @@ export const describeUnknown = (object: object): string => {
   if (name === 'ArrayBuffer' || ArrayBuffer.isView(object)) return `${what}; use a Uint8Array or an array`;
   return `${what}; use a plain object, an array, a Map or a Set`;
 };
+
+/** Marks a getter or iterator that only counts the reads of a schema. The encoder takes what it returns for data. */
+export const OBSERVER = Symbol('observer');
+
+export const isObserver = (method: unknown): boolean => typeof method === 'function' && OBSERVER in method;

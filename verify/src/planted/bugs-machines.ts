@@ -23,9 +23,9 @@ export const machineBugs = {
     does: 'the log holds the input of the schema, and not its output',
     change: [
       {
-        file: machine('replica/validate'),
-        find: "if (!('then' in result)) return outputOf(name, result, exact);",
-        replace: "if (!('then' in result)) return outputOf(name, result.issues ? result : { value }, exact);",
+        file: machine('schemas/validate'),
+        find: "if (!('then' in result)) return finish(result);",
+        replace: "if (!('then' in result)) return finish(result.issues ? result : { value });",
       },
     ],
     detectors: [probe('schema')],

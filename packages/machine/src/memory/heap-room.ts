@@ -1,14 +1,14 @@
 /** V8 ends a process whose heap is full. So work that may as well fail asks for room before it takes much. */
 
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { GaiosError } from '@gaios/sm-base';
+import { heapLimitBytes, oldHeapBytes } from '../schemas/heap.ts';
 
 const MiB = 2 ** 20;
 /** Above the first share of the heap, V8 gives up if collections take most of the time. The gap keeps our own ones rare. */
 const COLLECTED_ABOVE = 0.8;
 const REFUSED_ABOVE = 0.75;
-const YOUNG_BYTES_MAX = 192 * MiB;
 
 export interface HeapRoom {
   /** With the garbage. */
@@ -18,20 +18,6 @@ export interface HeapRoom {
   readonly reserve: (bytes: number) => void;
 }
 
-/** The limit of the old generation. V8 reports only its sum with the young one, which holds no state for long. */
-const limitBytes = (): number => {
-  const sum = getHeapStatistics().heap_size_limit;
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const given = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]) * MiB;
-  return given > 0 && given < sum ? given : sum - Math.min(YOUNG_BYTES_MAX, sum / 10);
-};
-
-const usedBytes = (): number =>
-  getHeapSpaceStatistics().reduce(
-    (sum, space) => sum + (space.space_name === 'new_space' ? 0 : space.space_used_size),
-    0,
-  );
-
 const collectGarbage = (): void => {
   if (globalThis.gc !== undefined) return globalThis.gc();
   setFlagsFromString('--expose-gc');
@@ -40,9 +26,9 @@ const collectGarbage = (): void => {
 };
 
 const reserve = (bytes: number): void => {
-  const limit = limitBytes();
+  const limit = heapLimitBytes();
   // Young objects may all survive, and must still fit after a large allocation.
-  const used = bytes >= MiB ? getHeapStatistics().used_heap_size : usedBytes();
+  const used = bytes >= MiB ? getHeapStatistics().used_heap_size : oldHeapBytes();
   if (used + bytes <= COLLECTED_ABOVE * limit) return;
   // Otherwise the garbage of one attempt would fail all later ones on an idle node.
   collectGarbage();
@@ -55,4 +41,4 @@ const reserve = (bytes: number): void => {
   );
 };
 
-export const processHeap: HeapRoom = { limitBytes, usedBytes, reserve };
+export const processHeap: HeapRoom = { limitBytes: heapLimitBytes, usedBytes: oldHeapBytes, reserve };

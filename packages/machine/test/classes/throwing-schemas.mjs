@@ -6,7 +6,7 @@ import * as mini from 'zod/mini';
 import { z as z3 } from 'zod/v3';
 import { z as z4 } from 'zod/v4';
 import { encodeValue } from '../../../codec/dist/index.js';
-import { validate } from '../../dist/replica/validate.js';
+import { validate } from '../../dist/schemas/validate.js';
 
 const atOnce = (text) => {
   if (text === 'bad') throw new Error('the lookup has failed');

@@ -4,13 +4,11 @@
  * zod drops promises. Its `validate` first runs a schema synchronously, and abandons that run at the first promise. Even
  * `parseAsync`, which would slow down every schema, abandons the other checks when one has thrown. Node.js ends the
  * process when such a promise rejects. So each part of the schema is wrapped, to mark its promises as handled. No result
- * changes, and whoever awaits a promise still gets its error.
+ * changes, and whoever awaits a promise still gets its error. The wrappers also report to `SchemaMemory`.
  */
 
 import type { Schema } from '../protocol/members.ts';
-
-type Fields = Record<PropertyKey, unknown>;
-type Method = (this: unknown, ...parameters: unknown[]) => unknown;
+import { counted, handled, isFields, passingTo, wrap, type Fields, type Method } from './wrapped-parts.ts';
 
 const GUARDED = Symbol('guarded');
 /** A check gets no context. So zod's record of a value is marked once a check of it has returned a promise. */
@@ -18,6 +16,22 @@ const AWAITS = Symbol('awaits');
 
 export const guardZodPromises = (schema: Schema): void => {
   if (schema['~standard'].vendor === 'zod' && !isSynchronous(schema)) guard(schema);
+};
+
+const countedParts = new WeakSet<Fields>();
+
+/** Makes a plain schema, which has no guard, report to `SchemaMemory`. Returns whether the schema is one of zod. */
+export const countZodParts = (schema: Schema): boolean => {
+  if (isSynchronous(schema)) count(schema);
+  return schema['~standard'].vendor === 'zod' && ('_zod' in schema || '_def' in schema);
+};
+
+const count = (part: unknown): void => {
+  const internals = isFields(part) ? part['_zod'] : undefined;
+  if (!isFields(internals) || countedParts.has(internals)) return;
+  countedParts.add(internals);
+  wrap(internals, 'run', counted);
+  childrenOf(internals, internals['def'] as Fields).forEach(count);
 };
 
 /** The types and checks of zod 4 that await no function of the user. */
@@ -81,8 +95,6 @@ const hasOnlyPlainParts = (schema: Schema): boolean => {
   return parts.length > 0;
 };
 
-const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
-
 const guard = (part: unknown): void => {
   if (!isFields(part)) return;
   const isVersion4 = isFields(part['_zod']);
@@ -94,7 +106,7 @@ const guard = (part: unknown): void => {
   let areChildrenGuarded = false;
   for (const name of isVersion4 ? ['run', 'parse', 'check'] : ['_parse', '_parseAsync'])
     wrap(internals, name, (method) => {
-      const inner = isVersion4 ? rejecting(method) : method;
+      const inner = isVersion4 ? rejecting(counted(method)) : counted(method);
       return function (...parameters) {
         if (!areChildrenGuarded) childrenOf(internals, definition).forEach(guard);
         areChildrenGuarded = true;
@@ -114,24 +126,6 @@ const childrenOf = (internals: Fields, definition: Fields): unknown[] => {
     ({ value }) => value as unknown,
   );
   return [...values.flat(), ...Object.values(fields ?? {}), internals['innerType']];
-};
-
-const wrap = (holder: Fields, name: string, around: (method: Method) => Method): void => {
-  if (typeof holder[name] === 'function') Reflect.set(holder, name, around(holder[name] as Method));
-};
-
-const passingTo =
-  (observe: (result: unknown) => void) =>
-  (method: Method): Method =>
-    function (...parameters) {
-      const result = method.apply(this, parameters);
-      observe(result);
-      return result;
-    };
-
-const handled = <T>(result: T): T => {
-  if (result instanceof Promise) result.catch(() => {});
-  return result;
 };
 
 /**
