@@ -185,6 +185,11 @@ test('the chart fits both images and the version of the package', () => {
     expect(read(dockerfile)).toContain(`\nUSER ${runAsUser}:${runAsGroup}\nVOLUME /data\n`);
 });
 
+needs('helm')('a release gets its time limit, since the volumes outlast the pods', () => {
+  const { command } = find(render(), 'StatefulSet').spec.template.spec.containers[0];
+  expect(command).toEqual(['gaios', 'serve', '--persistent-data']);
+});
+
 needs('helm')('no probe ends a pod during a long start or migration, unless livenessSeconds says so', () => {
   const serverWith = (...flags: string[]) =>
     find(render(...flags), 'StatefulSet').spec.template.spec.containers[0];

@@ -121,7 +121,7 @@ spec:
           {{- include "gaios.container" . | nindent 10 }}
       containers:
         - name: gaios
-          command: [gaios, serve{{ with .Values.module }}, {{ quote . }}{{ end }}]
+          command: [gaios, serve{{ with .Values.module }}, {{ quote . }}{{ end }}, --persistent-data]
           {{- include "gaios.container" . | nindent 10 }}
           ports:
             - name: peer

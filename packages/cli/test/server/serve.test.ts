@@ -135,6 +135,18 @@ test.each([
   30_000,
 );
 
+test.each([
+  ['fixed nodes', [], 10_000],
+  ['--discover', ['--discover', 'app.invalid:7100'], 0],
+  ['--discover and --persistent-data', ['--discover', 'app.invalid:7100', '--persistent-data'], 10_000],
+  ['--discover and a limit', ['--discover', 'app.invalid:7100', '--handler-limit-ms', '3s'], 3_000],
+])('the time limit of a release with %s', async (_, flags, handlerLimitMs) => {
+  const members = flags.length === 0 ? ['--node-id', 1, '--nodes', '1=a:7100'] : flags;
+  const rest = ['--data-dir', join(folder, 'data'), '--secret-file', env.GAIOS_SECRET_FILE];
+  const { out } = await gaios(['serve', released, ...members, ...rest, '--check', '--json']);
+  expect(JSON.parse(out)).toMatchObject({ handlerLimitMs });
+});
+
 test('--check finds two machines with one id', async () => {
   const ran = await gaios(['serve', moduleAt('twins'), '--check'], { env });
   expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('DUPLICATE_STATE_MACHINE') });
