@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: 'A group of {{ $labels.job }} cannot execute on any voter.'
           description: >-
-            `gaios status` names the machine and the error. Nothing is lost, and the other groups serve.
+            `gaios status` names the machine, and the log has the error. Nothing is lost, and the other groups serve.
             Remove the cause, or deploy corrected code with a rolling restart; see "A group is stalled" in
             docs/recovery.md.
 
@@ -96,7 +96,7 @@ groups:
         annotations:
           summary: 'A state machine cannot execute on {{ $labels.instance }}.'
           description: >-
-            Calls through this node fail. `gaios status` names the error, and says whether to stop a
+            Calls through this node fail. Its log has the error. `gaios status` says whether to stop a
             deployment or to go on with it; see "A node refuses new code" in docs/recovery.md.
 
       - alert: GaiosReplicaDiffers

@@ -1,5 +1,6 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
+export { dataFiles } from './adapters/node-files.ts';
 export { TIMEOUTS } from './base/timeouts.ts';
 export { loadSnapshot } from './creation/loader.ts';
 export { checkFiles, checkPiece, checkSnapshot } from './creation/machine-results.ts';

@@ -10,7 +10,7 @@
  */
 
 import { constants } from 'node:fs';
-import { copyFile, readdir } from 'node:fs/promises';
+import { chmod, copyFile, readdir, stat } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { nodeFiles as files } from '@gaios/checkpoint';
 import type { Slices } from '@gaios/sm-base';
@@ -61,6 +61,9 @@ export class StoreFolder {
 
   /** Makes sure that `store` exists. If a replacement was interrupted, it is the former store again. */
   async prepare(): Promise<void> {
+    await files.makeFolder(this.path);
+    // Other users must not read the store. Some file systems have no modes.
+    await chmod(this.path, (await stat(this.path)).mode & 0o7770).catch(() => {});
     if (await exists(this.store)) return;
     if (await exists(this.#replaced)) await files.rename(this.#replaced, this.store);
     else await files.makeFolder(this.store);

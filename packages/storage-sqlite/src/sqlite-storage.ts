@@ -37,7 +37,7 @@ import { WorkerBackend } from './backend/worker-backend.ts';
 import { freeBytesOf, measureUsage } from './folder/usage.ts';
 
 export interface SqliteStorageOptions {
-  /** The data folder, used by this node alone. Created if missing, with mode 0700. */
+  /** The data folder, used by this node alone. Created if missing, with mode 0700. Other users cannot read the data in it. */
   readonly dataDir: string;
   /** 1 … 65535. A folder belongs to the node that created it. */
   readonly nodeId: number;

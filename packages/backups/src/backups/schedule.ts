@@ -10,7 +10,7 @@
  */
 
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
-import { type Emitter, reasonOf } from '@gaios/engine/internal';
+import { type Emitter, reasonOf, reasonWithoutValues } from '@gaios/engine/internal';
 import type { BackupMetricName } from '../api/backup-metrics.ts';
 import { publicKeysIn, warningsAboutKeys } from '../api/age-keys.ts';
 import { BACKUP_DEFAULTS } from '../api/backup-options.ts';
@@ -209,7 +209,7 @@ export class Schedule {
         this.#failure = undefined;
       }
     } catch (error) {
-      if (!signal.aborted) this.#failed(reasonOf(error), error);
+      if (!signal.aborted) this.#failed(error);
     } finally {
       this.#isBackingUp = false;
     }
@@ -264,7 +264,7 @@ export class Schedule {
       if (!isOfGroup || options.partial !== true || hasPartial) throw error;
       const to = series.locationOf({ ...entry, isPartial: true });
       await backUp(to, true);
-      this.#failed(`${error.message}; ${to} has the other groups`, error);
+      this.#failed(error, `; ${to} has the other groups`);
     }
     await this.#prune(gid);
   }
@@ -313,7 +313,8 @@ export class Schedule {
     return Math.floor(atMs / this.#everyMs);
   }
 
-  #failed(reason: string, error: unknown): void {
+  #failed(error: unknown, more = ''): void {
+    const reason = (error instanceof GaiosError ? reasonWithoutValues(error) : reasonOf(error)) + more;
     this.#failure = reason;
     this.#parts.telemetry.emit('backupFailed', { to: this.#parts.options.to, reason, error });
   }

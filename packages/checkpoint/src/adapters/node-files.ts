@@ -153,6 +153,9 @@ const filesWith = (permissions: number): FileSystem => ({
 
 export const nodeFiles: FileSystem = filesWith(0o777);
 
+/** For a node's own data. Of other users, only the members of a file's group may read it. */
+export const dataFiles: FileSystem = filesWith(0o770);
+
 /**
  * A file system that creates files which only their owner can read. It is for copies of data outside the data folder.
  */

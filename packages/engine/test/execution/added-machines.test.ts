@@ -191,6 +191,8 @@ test('a machine whose load fails is not said to fail at an operation', async () 
   node.addStateMachine(0, Object.assign(new LogMachine(), { loadSnapshot }));
   await cluster.advance(1_000);
   const reason = /cannot load the checkpoint of instance \d+.*no such field/;
-  expect(node.status().groups[0].reason).toMatch(reason);
+  expect(node.status().groups[0].reason).toMatch(
+    /cannot load the checkpoint of instance \d+.*see the node's log/,
+  );
   await expect(cluster.complete(node.propose(0, text('late'), LOG))).rejects.toThrow(reason);
 });

@@ -105,7 +105,7 @@ test('a node with older code that cannot load a checkpoint of the newer one stal
   await strandNode3();
   const node = await restart(3, {});
   await cluster.until('the node to stall', () => node.status().groups[0]?.state === 'stalled');
-  expect(node.status().groups[0]?.reason).toContain('a newer version made this');
+  expect(node.status().groups[0]?.reason).toContain('cannot load the checkpoint');
   await propose(1, 5);
   await restart(3, newer);
   await cluster.waitForConvergence();

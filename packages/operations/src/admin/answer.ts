@@ -1,7 +1,7 @@
 /** The answers of the admin port, as JSON. */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import { reasonOf } from '@gaios/engine/internal';
+import { reasonOf, reasonWithoutValues } from '@gaios/engine/internal';
 
 export interface Answer<Body = unknown> {
   readonly code: number;
@@ -61,6 +61,15 @@ export const errorAnswer = (error: unknown): Answer =>
   error instanceof GaiosError
     ? { code: statusOf[error.code] ?? 500, body: { error: wireError(error) } }
     : failure(500, reasonOf(error));
+
+/** For whoever may not see values: the error of a stalled group quotes what its state machine has thrown. */
+export const withoutValues = (error: unknown): Error => {
+  if (!(error instanceof GaiosError)) return new Error(reasonOf(error));
+  // It quotes only the request.
+  if (error.code === 'INVALID_ARGUMENT') return error;
+  const { code, facts, outcome } = error;
+  return new GaiosError(code, reasonWithoutValues(error), { facts, ...(outcome && { outcome }) });
+};
 
 export interface WireError {
   readonly code?: ErrorCode;

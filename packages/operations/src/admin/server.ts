@@ -21,7 +21,7 @@ import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws
 import { BY_PROGRESS } from '@gaios/engine/internal';
 import type { TlsSource } from '@gaios/transport-ws/internal';
 import type { NodeOptions } from '../api/node-types.ts';
-import { failure } from './answer.ts';
+import { failure, withoutValues } from './answer.ts';
 import { onlyFields, parseBody, readBody } from './body.ts';
 import { Connections, REQUESTS_MAX } from './access/connections.ts';
 import { answerConsole, isForConsole } from './console.ts';
@@ -161,7 +161,11 @@ export class AdminServer {
       // A challenge is open to everybody, since it is worthless without the secret.
       if (path === '/challenge' && request.method === 'GET') this.#challenge(reply);
       else if (shown !== undefined && isForConsole(request, path))
-        reply.answer(await answerConsole(shown, this.#readingRules, { request, path, query }));
+        reply.answer(
+          await answerConsole(shown, this.#readingRules, { request, path, query }).catch((error: unknown) =>
+            Promise.reject(withoutValues(error)),
+          ),
+        );
       else if (waiting !== undefined) reply.answer(waiting);
       else if (route !== undefined && 'post' in route) await this.#act(route, request, response, reply);
       else await this.#query(request, response, reply, path, query);
@@ -203,7 +207,11 @@ export class AdminServer {
     if (!PROBES.has(path) && !this.#connections.keep(request, response))
       return reply.answer(failure(503, BUSY));
     const isOfOtherSite = ['cross-site', 'same-site'].includes(String(request.headers['sec-fetch-site']));
-    reply.answer(await route.get(source, query, ports, { signal: goneSignal(response), isOfOtherSite }));
+    try {
+      reply.answer(await route.get(source, query, ports, { signal: goneSignal(response), isOfOtherSite }));
+    } catch (error) {
+      throw hasValues ? error : withoutValues(error);
+    }
   }
 
   #challenge(reply: Reply): void {

@@ -33,7 +33,7 @@ test('names a machine by its class, and a machine on bytes by its id', () => {
   const { events, rows } = recent();
   for (const smId of [1, 2]) events.add('stalled', { groupIdx: 0, smId, error: new Error('no') });
   expect(rows()).toEqual([
-    ['Machine 2 cannot execute: no', 1],
-    ['Machine Orders cannot execute: no', 1],
+    ["Machine 2 cannot execute: see the node's log for the error", 1],
+    ["Machine Orders cannot execute: see the node's log for the error", 1],
   ]);
 });

@@ -195,7 +195,7 @@ const stalls = (answers: readonly NodeStatus[]): Fault[] => {
       own && `Node ${own.nodeId} says${isOne(some) ? '' : ` of group ${own.groupIdx}`}: ${own.reason}`;
     return {
       problem,
-      text: `${problem}. ${error ?? 'The status of a stalled node names the error'}. ${advice}`,
+      text: `${problem}. ${error ?? 'The log of a stalled node has the error'}. ${advice}`,
     };
   });
 };

@@ -3,7 +3,12 @@
 import { setMaxListeners } from 'node:events';
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError, type Timer } from '@gaios/sm-base';
-import { currentMembers, isByProgress, reasonOf, type OperatedRuntime } from '@gaios/engine/internal';
+import {
+  currentMembers,
+  isByProgress,
+  reasonWithoutValues,
+  type OperatedRuntime,
+} from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { purgeViolations } from '../api/purge-options.ts';
 import { PURGE_DEFAULTS } from '../api/purge-defaults.ts';
@@ -100,7 +105,7 @@ export class NodePurges {
     } catch (cause) {
       if (signal.aborted)
         throw new GaiosError(this.#closing.signal.aborted ? 'CLOSED' : 'ABORTED', undefined, { cause });
-      this.#failure = { reason: reasonOf(cause), begunMs };
+      this.#failure = { reason: reasonWithoutValues(cause), begunMs };
       node.telemetry.log('error', 'a purge has failed', { error: cause });
       const down = [...run.down, ...run.skipped];
       if (down.length > 0)

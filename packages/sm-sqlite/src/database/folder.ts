@@ -8,7 +8,7 @@ import { existsSync, fsync, mkdirSync, readdirSync, renameSync, rmSync, utimesSy
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { syncPathNow } from '@gaios/storage-sqlite/internal';
+import { closeToOthers, FOLDER_MODE, syncPathNow } from '@gaios/storage-sqlite/internal';
 
 import { toGaiosError } from '../base/errors.ts';
 import type { Owner } from './connection-options.ts';
@@ -48,7 +48,9 @@ export class MachineFolder {
 
   /** Creates the folder if necessary, and returns the valid generation; 1 for a new folder. */
   prepare(): number {
-    mkdirSync(this.path, { recursive: true });
+    mkdirSync(dirname(this.path), { recursive: true });
+    mkdirSync(this.path, { recursive: true, mode: FOLDER_MODE });
+    closeToOthers(this.path);
     const generations = readdirSync(this.path).map((name) => Number(STATE.exec(name)?.[1] ?? 0));
     return Math.max(1, ...generations);
   }

@@ -44,6 +44,7 @@ import { isShortage } from '../base/shortage.ts';
 import { engineSizes } from '../base/sizes.ts';
 import type { EngineSizes } from '../base/sizes.ts';
 import type { Tables } from '../tables/tables.ts';
+import { createIfMissing } from '../folder/privacy.ts';
 
 /** Plain data, so that it can be sent to a worker. */
 export interface EngineOptions extends DatabaseOptions {
@@ -191,6 +192,7 @@ export class Engine {
     let engine: Engine | undefined;
     try {
       const marker = examine(paths, options.nodeId);
+      createIfMissing(paths.database);
       database = openDatabase(paths.database, options);
       const found = isEmpty(database)
         ? create(database, options, marker, segments)

@@ -21,6 +21,7 @@ import type { FolderPaths } from './files.ts';
 import { emptyFolderIdentity, measure, readFolderIdentity, writeFolderIdentity } from './identity.ts';
 import type { FolderIdentity } from './identity.ts';
 import { keepOwner } from './permissions.ts';
+import { FOLDER_MODE } from './privacy.ts';
 
 /** Carries out the moves that the identity file announces. No file of the store may be open. */
 export function moveDisks(paths: FolderPaths, recorded: FolderIdentity, durable: boolean): void {
@@ -57,7 +58,7 @@ function setAside(
 ): void {
   const { leaving: _, returning, ...before } = recorded;
   const aside = asidePaths(paths, leaving.keptIn);
-  mkdirSync(aside.folder, { recursive: true });
+  mkdirSync(aside.folder, { recursive: true, mode: FOLDER_MODE });
   writeFolderIdentity(aside.identity, before, durable);
   moveFiles([...logFiles(paths), paths.database, paths.marker], aside);
   // The first release left the checkpoints behind when it set a disk aside. Those belong to the disk that returns.

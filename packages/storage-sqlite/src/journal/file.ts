@@ -9,6 +9,7 @@ import { releaseDescriptor } from '../folder/descriptors.ts';
 import { openAll, pageBytes, writeFully } from '../folder/files.ts';
 import type { Frame } from './frame.ts';
 import type { DirectWriter } from './direct-io.ts';
+import { FILE_MODE } from '../folder/privacy.ts';
 
 /** Zeros are written ahead of the frames. If a commit changed the size of the file, its sync would take two writes. */
 const growthBytesMax = 2 ** 20;
@@ -58,7 +59,7 @@ export class JournalFile extends FrameFile {
 
   /** Empties the file. */
   constructor(path: string, options: FileOptions) {
-    writeFileSync(path, '');
+    writeFileSync(path, '', { mode: FILE_MODE });
     super(path, 0, options);
   }
 

@@ -27,6 +27,7 @@ import type { Segments } from './segments.ts';
 import { isShortage } from '../base/shortage.ts';
 import type { EngineSizes } from '../base/sizes.ts';
 import { DirectWriter } from './direct-io.ts';
+import { FILE_MODE } from '../folder/privacy.ts';
 
 export interface JournalOptions {
   /** Size at which a buffer is full in any case, bytes. */
@@ -164,7 +165,7 @@ export class Journal {
 
 /** Call it before the first opening that uses the files. */
 export function createJournalFiles(paths: readonly [string, string], durable: boolean): void {
-  for (const path of paths) closeSync(openSync(path, 'a'));
+  for (const path of paths) closeSync(openSync(path, 'a', FILE_MODE));
   if (durable) for (const path of [...paths, dirname(paths[0])]) syncPath(path);
 }
 

@@ -10,6 +10,7 @@ import { SyncedFile, exists, segmentPath, segmentsIn, writeFully } from '../fold
 import type { Piece } from '../folder/files.ts';
 import type { JournalBytes } from './file.ts';
 import type { SegmentLocation } from './buffer.ts';
+import { FILE_MODE } from '../folder/privacy.ts';
 
 /** Number of files that are kept open. */
 const openMax = 32;
@@ -36,7 +37,7 @@ export class Segments {
     // Opened first: if that failed afterwards, the next attempt would find the file and take its name for durable.
     const folder = openSync(this.#folder, 'r');
     try {
-      closeSync(openSync(path, 'w'));
+      closeSync(openSync(path, 'w', FILE_MODE));
       if (this.#durable) fsyncSync(folder);
     } finally {
       closeSync(folder);

@@ -1,0 +1,65 @@
+/**
+ * The text of an error for the status, readiness and console, which monitoring reads (docs/security.md, "Who may see values").
+ * What a state machine throws may quote the data of users, as the errors of `JSON.parse` and `BigInt` do. Only the node's log,
+ * and the error for a caller in the same process, have that text.
+ */
+
+import { GaiosError, InvariantViolation, printable, type ErrorCode } from '@gaios/sm-base';
+import { reasonOf } from './errors.ts';
+
+const HIDDEN = "see the node's log for the error";
+
+/** Their own messages quote a value, a key, or what a handler has thrown. */
+const QUOTING: readonly ErrorCode[] = [
+  'INVALID_ARGUMENT',
+  'VALUE_TOO_LARGE',
+  'NOT_ENCODABLE',
+  'NOT_DECODABLE',
+  'NOT_DETERMINISTIC',
+  'COMMAND_FAILED',
+  'MACHINE_QUERY_FAILED',
+];
+/** Their `cause` may be what a state machine has thrown. */
+const WRAPPING = /^(MACHINE_\w+_FAILED|GROUP_ST|CHECKPOINT_FAILED|STORAGE_DAMAGED|UNAVAILABLE)/;
+/** An error that has come from another node has lost its `cause`. */
+const THROWN_TEXT = /(made no checkpoint|cannot (?:execute|load the checkpoint of) instance \d+): .*/s;
+
+const SYSTEM_CODE = /^(E[A-Z]{2,14}|SQLITE_[A-Z_]+)$/;
+/** SQLite has a fixed message for each of these. */
+const DISK_CODE = /^SQLITE_(CORRUPT|IOERR|FULL|NOTADB|CANTOPEN|NOMEM|READONLY|BUSY)/;
+const STACK_OVERFLOW = 'Maximum call stack size exceeded';
+const CAUSES_MAX = 8;
+
+/** For an error that is not one of Gaios. */
+const ofForeign = (error: unknown): string => {
+  const reason = reasonOf(error);
+  const code: unknown = error instanceof Error && Object.getOwnPropertyDescriptor(error, 'code')?.value;
+  if (reason === STACK_OVERFLOW || error instanceof InvariantViolation) return reason;
+  if (typeof code !== 'string' || !SYSTEM_CODE.test(code)) return HIDDEN;
+  return DISK_CODE.test(code) ? reason : `${code}; ${HIDDEN}`;
+};
+
+/** Where a message quotes a text. A short text may also occur within our own words. */
+const placeOf = (text: string, message: string): number => {
+  if (message.endsWith(text)) return message.length - text.length;
+  if (message.startsWith(text)) return 0;
+  const mark = [': ', '('].find((each) => message.includes(each + text));
+  return mark === undefined ? -1 : message.indexOf(mark + text) + mark.length;
+};
+
+/** Like `reasonOf`, but without the text that a state machine has thrown. */
+export const reasonWithoutValues = (error: unknown, depth = 0): string => {
+  if (!(error instanceof GaiosError)) return ofForeign(error);
+  const { code, message, cause } = error;
+  if (QUOTING.includes(code) || depth === CAUSES_MAX) return `${code}; ${HIDDEN}`;
+  if (cause === undefined) return message.replace(THROWN_TEXT, `$1: ${HIDDEN}`);
+  if (!(cause instanceof GaiosError) && !WRAPPING.test(code)) return message;
+  const [quoted, shown] = [reasonOf(cause), reasonWithoutValues(cause, depth + 1)];
+  if (quoted === shown) return message;
+  const text = [quoted, printable(quoted)].find((each) => each !== '' && message.includes(each));
+  if (text === undefined) return message.replace(THROWN_TEXT, `$1: ${HIDDEN}`);
+  const at = placeOf(text, message);
+  if (at < 0) return `${code}; ${HIDDEN}`;
+  const rest = message.slice(at + text.length);
+  return `${message.slice(0, at)}${shown}${rest.includes(text) ? '' : rest}`;
+};
