@@ -9,6 +9,7 @@ import { Command, GroupLink, PasswordForm } from './parts.tsx';
 /** Each state has a sign of its own, since not everybody can tell the colours apart. */
 const SIGNS = {
   healthy: 'M8 13.5l3.5 3.5L18 9.5',
+  changing: 'M8 13h9M13.5 9l4 4-4 4',
   degraded: 'M13 7v7M13 18.5v.1',
   unavailable: 'M9 9l8 8M17 9l-8 8',
   gone: 'M8 13h10',

@@ -71,7 +71,9 @@ const start = async ({ node = {}, ...options } = {}) => {
 /** Only a node that is no member yet, or no longer, may call the cluster unavailable, since it reaches nobody. */
 const degraded = () =>
   [...verdicts].flatMap(([sentence, level]) =>
-    level === 'healthy' || /so ask another node|or node 4 is cut off/.test(sentence) ? [] : sentence,
+    ['healthy', 'changing'].includes(level) || /so ask another node|or node 4 is cut off/.test(sentence)
+      ? []
+      : sentence,
   );
 const healthAt = async (nodeId) =>
   (await cluster.complete(consoleOf(cluster.node(nodeId)).overview())).health;
@@ -122,9 +124,7 @@ describe('no warning', () => {
       await cluster.advance(1_500);
     }
     await expectQuiet();
-    expect(verdicts.get('The cluster is healthy: node 1 is shut down, and all 3 groups have a master.')).toBe(
-      'healthy',
-    );
+    expect(verdicts.get('The cluster is changing: node 1 is shut down.')).toBe('changing');
     await cutLogs();
     await cluster.addNode(4);
     await cluster.advance(2_000);

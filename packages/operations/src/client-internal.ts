@@ -7,7 +7,7 @@ export { PROGRESS_HEADER } from './api/progress-header.ts';
 export { PURGE_DEFAULTS } from './api/purge-defaults.ts';
 export { quantity } from './config/quantities.ts';
 export { secretOf } from './config/secret.ts';
-export { archiveProblems, encryptionProblems, summarizeBackups } from './console/backups.ts';
+export { summarizeBackups } from './console/backups.ts';
 export { summarizeMachines } from './console/machines.ts';
 export { costText, summarizeReleases } from './console/releases.ts';
 export { isRoutineStep } from './console/routine.ts';

@@ -101,8 +101,9 @@ test('an operator watches, pauses and resumes a cluster in which nodes come and 
   // A node that stops hands over its vote, and is no fault afterwards.
   expect(await servers[0].signal('SIGTERM')).toBe(0);
   await soon(async () => expect((await run(['status', '--check'], [1, 2, 3])).code).toBe(0));
+  await soon(async () => expect(await textAt(1, '/console/overview')).toContain('"level":"healthy"'));
   const overview = JSON.parse(await textAt(1, '/console/overview'));
-  expect([overview.health.level, overview.nodes.length]).toEqual(['healthy', 3]);
+  expect(overview.nodes).toHaveLength(3);
   expect(overview.autopilot.join()).toContain(`node ${ids[0]}. That needs no action`);
   const metrics = () => Promise.all([1, 2, 3].map((at) => textAt(at, '/metrics'))).then(String);
   expect(await metrics()).not.toMatch(/^(gaios_peer_up\S* 0|gaios_groups_under_replicated [^0])/m);

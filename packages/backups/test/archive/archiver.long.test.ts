@@ -7,7 +7,8 @@ import { CheckpointCluster, LOG } from '@gaios/test-harness/checkpoint-cluster';
 import { LogArchive } from '../../src/archive/archive.ts';
 import { LogCursor } from '../../src/archive/cursor.ts';
 import { DESTINATION, type GivenDestination, type SeriesEntry } from '../../src/backups/series.ts';
-import { archiveProblems, summarizeBackups } from '../../../operations/src/console/backups.ts';
+import { archiveProblems } from '../../../operations/src/health/backups.ts';
+import { summarizeBackups } from '../../../operations/src/console/backups.ts';
 import { PeerLiveness } from '../../../engine/src/peers/liveness.ts';
 import { MemoryStore } from './memory-store.ts';
 

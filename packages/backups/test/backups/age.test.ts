@@ -14,7 +14,7 @@ import { publicKeysIn, warningsAboutKeys, whyNoPublicKeys } from '../../src/api/
 import { readPrivateKeys } from '../../../operations/src/config/key-file.ts';
 import { readOptions } from '../../../operations/src/config/read-options.ts';
 import { KeyChange } from '../../src/archive/key-change.ts';
-import { encryptionProblems } from '../../../operations/src/console/backups.ts';
+import { encryptionProblems } from '../../../operations/src/health/backups.ts';
 import { joined } from '../../src/util/joined.ts';
 
 const [KEY, OTHER, HYBRID] = [
@@ -28,7 +28,7 @@ const KEY_FILE = `# created: 2026-03-01T06:00:00Z\n# public key: ${TO}\n${KEY}\n
 const folder = mkdtempSync(join(tmpdir(), 'gaios-age-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const fileWith = (contents: string | Buffer): string => {
+const fileWith = (contents: string | Uint8Array): string => {
   writeFileSync(join(folder, 'key.txt'), contents);
   return join(folder, 'key.txt');
 };

@@ -21,6 +21,7 @@ export interface OperatedGroup extends Readonly<Pick<Group, Facts>> {
   readonly bootstrap: Pick<Group['bootstrap'], 'life' | 'kind'>;
   readonly machines: Pick<Group['machines'], 'get'>;
   readonly executor: Readonly<Pick<Group['executor'], Progress | 'isStalled' | 'lacksLog'>>;
+  readonly quorum: Pick<Group['quorum'], 'waitsFor'>;
   readonly leadership: Pick<Group['leadership'], 'isKnown'>;
   readonly membership: Pick<
     Group['membership'],

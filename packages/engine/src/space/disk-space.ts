@@ -114,6 +114,10 @@ export class DiskSpace {
     return this.#nowMs < (this.#reports.get(nodeId)?.atMs ?? -Infinity) + REPORT_MS;
   }
 
+  get fullPeers(): number[] {
+    return [...this.#reports.keys()].filter((nodeId) => this.isFull(nodeId)).toSorted((a, b) => a - b);
+  }
+
   /** The error for a user's command, if the group would need a full disk to store it. */
   refusal(group: GuardedGroup, smId: number, value: CommandValue, name = ''): GaiosError | undefined {
     const isAnyFull = this.#reports.size > 0 || this.status?.level === 'full';

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { archiveProblems, summarizeBackups } from './backups.ts';
+import { archiveProblems } from '../health/backups.ts';
+import { summarizeBackups } from './backups.ts';
 
 const HOUR = 3_600_000;
 const none = { to: '/backup', everyMs: 24 * HOUR };

@@ -6,6 +6,7 @@ import { GRACE_MS, type OperatedGroup, type OperatedRuntime } from '@gaios/engin
 import type { MachineServices } from '@gaios/services/internal';
 import { shortRanges } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
+import type { JudgedGroup } from '../health/cluster.ts';
 import { runs } from '../health/group.ts';
 import { autopilotLines } from '../health/members.ts';
 import { summarizeBackups } from './backups.ts';
@@ -108,7 +109,7 @@ export class NodeConsole {
     const { all } = this.#runtime.groups;
     const { state, version, notices, backups, releases } = this.#own();
     const here: GroupHealth[] = [];
-    const seen: SeenGroup[] = [];
+    const seen: (SeenGroup & JudgedGroup)[] = [];
     const reaches = this.#reaches();
     for (let at = 0; at < all.length; at += SLICE_GROUPS) {
       await new Promise<void>((resolve) => ports.clock.defer(resolve));
@@ -118,7 +119,7 @@ export class NodeConsole {
       }
     }
     const nodeId = this.#nodeId;
-    const { autopilot, absentLearners, absences, stuckJoins, groups } = this.#runtime;
+    const { autopilot, absentLearners, absences, stuckJoins, groups, space } = this.#runtime;
     const nodes = this.#nodes(here, reaches).filter((node) => !absentLearners.includes(node.nodeId));
     const down = nodes.filter((node) => node.state !== 'up').map((node) => node.nodeId);
     const links = linksOf(
@@ -135,6 +136,16 @@ export class NodeConsole {
       health: healthOf({
         nodeId,
         state: state === 'running' && groups.at(0)?.isRemoved === true ? 'removed' : state,
+        status: {
+          nodeId,
+          state,
+          peers: ports.transport.peers(),
+          groups: seen,
+          absentLearners,
+          fullPeers: space.fullPeers,
+          ...(space.status && { disk: space.status }),
+          ...(backups && { backups }),
+        },
         nodes,
         links: links.filter(({ between }) => between.every((id) => this.#isSettled(id))),
         stopped: down.filter((id) => absences.transitionOf(id) === 'stopped'),
@@ -162,13 +173,19 @@ export class NodeConsole {
     };
   }
 
-  #seen({ groupIdx, view, executor, members }: OperatedGroup): SeenGroup {
+  #seen(group: OperatedGroup): SeenGroup & JudgedGroup {
+    const { groupIdx, view, executor, members, state } = group;
     const { executedUpTo } = executor;
+    const [stall, quorumWaitsFor] = [this.#runtime.stalls.status(group), group.quorum.waitsFor];
     return {
       groupIdx,
       leader: view.leader,
       executedUpTo,
       members,
+      ...state,
+      forks: group.audit.forks.status,
+      ...(stall && { stall }),
+      ...(quorumWaitsFor && { quorumWaitsFor }),
       ...this.#runtime.services.status(groupIdx),
     };
   }
@@ -270,13 +287,16 @@ export class NodeConsole {
         (row) => row.state === 'up' || (row.state === 'down' && master !== 0 && reaches(master, row.nodeId)),
       )
       .map(({ nodeId }) => nodeId);
+    const isQuorum = (some: readonly number[]): boolean =>
+      some.length === rows.length || quorumSystem(group.view.configuration).isQuorum(new Set(some));
+    const full = live.filter((nodeId) => this.#runtime.space.isFull(nodeId));
     return {
       groupIdx: group.groupIdx,
       state,
       reason: reason && printable(reason),
       master,
-      hasQuorum:
-        live.length === rows.length || quorumSystem(group.view.configuration).isQuorum(new Set(live)),
+      hasQuorum: isQuorum(live),
+      ...(full.length > 0 && !isQuorum(live.filter((nodeId) => !full.includes(nodeId))) && { full }),
       rebuilding: those('rebuilding'),
       silent: those('silent'),
       catchingUp: this.#catchingUp(group, rows),

@@ -8,10 +8,18 @@ interface Scene {
   readonly cut?: [number, number];
   readonly state?: ClusterFacts['state'];
   readonly groups?: Partial<GroupHealth>[];
+  readonly status?: object;
 }
 
 /** The health as node 1 sees it. */
-const health = ({ nodeIds = [1, 2, 3], dead = [], cut, state = 'running', groups = [{}, {}, {}] }: Scene) => {
+const health = ({
+  nodeIds = [1, 2, 3],
+  dead = [],
+  cut,
+  state = 'running',
+  groups = [{}, {}, {}],
+  status,
+}: Scene) => {
   const works = (a: number, b: number) =>
     a === b || !(dead.includes(a) || dead.includes(b) || (cut?.includes(a) && cut.includes(b)));
   const reaches: Reaches = (from, to) => (works(1, from) ? works(from, to) : undefined);
@@ -26,6 +34,7 @@ const health = ({ nodeIds = [1, 2, 3], dead = [], cut, state = 'running', groups
   return healthOf({
     nodeId: 1,
     state,
+    status: { nodeId: 1, state: 'running', peers: [], groups: [], ...status },
     nodes: nodeIds.map((nodeId) => ({
       nodeId,
       state: nodeStateOf({ nodeId, seenFrom: 1 }, nodeIds, reaches),
@@ -66,6 +75,16 @@ test.each<[Scene, string]>([
   [{ groups: [{ rebuilding: [2] }] }, 'node 2 has a new disk, and does not vote in group 0 yet'],
   [{ groups: [{}, { state: 'stalled', reason: 'it threw' }] }, 'group 1 is stalled on node 1 (it threw)'],
   [{ groups: [{ state: 'stopped', master: 0 }] }, 'group 0 is stopped on node 1'],
+  [{ status: { disk: { level: 'low', freeBytes: 1 } } }, 'the disk of node 1 is nearly full'],
+  [{ status: { fullPeers: [3] } }, 'the disk of node 3 is nearly full'],
+  [
+    { status: { groups: [{ groupIdx: 1, machines: [{ stoppedChannels: [{}] }] }] } },
+    'messages from group 1 have stopped after a repair or restore',
+  ],
+  [
+    { status: { backups: { log: { hasGap: true } } } },
+    'the log archive has a gap, and waits for a new backup',
+  ],
 ])('degraded: %j', (scene, why) => {
   expect(health(scene)).toMatchObject({ level: 'degraded', sentence: `The cluster is degraded: ${why}.` });
 });
@@ -89,10 +108,23 @@ test.each<[Scene, string]>([
     { dead: [3], groups: [{}, { ...LOST, state: 'elsewhere', master: 0 }] },
     'Group 1 has no quorum: node 3 is out of reach.',
   ],
+  [
+    { groups: [{}, { full: [2, 3] }] },
+    'Group 1 refuses commands, because the disk is full on nodes 2 and 3.',
+  ],
   [{ state: 'closing' }, 'Node 1 is stopping, so ask another node about the cluster.'],
   [{ state: 'storage-failed' }, 'The disk of node 1 has failed, so ask another node about the cluster.'],
 ])('unavailable: %j', (scene, sentence) => {
   expect(health(scene)).toMatchObject({ level: 'unavailable', sentence });
+});
+
+test('a problem of `gaios status` that a change explains is no fault, but the cluster is not healthy', () => {
+  const status = { groups: [{ groupIdx: 0, state: 'running', leader: 0, members: [] }] };
+  expect(health({ groups: [{ isSettling: true, master: 0 }], status })).toEqual({
+    level: 'changing',
+    sentence: 'The cluster is changing: node 1 has no leader for group 0.',
+    findings: [],
+  });
 });
 
 test('lists every finding, the gravest first', () => {

@@ -1,9 +1,14 @@
-/** Says in one sentence whether the cluster is healthy, and if not, why. A pure function of what one node knows. */
+/**
+ * Says in one sentence whether the cluster is healthy, and if not, why. A pure function of what one node knows. The verdict
+ * is that of `gaios status`. The console watches over time, so it adds the members that lag, and tells a fault from a change.
+ */
 
 import type { ForkStatus, GroupState, StallStatus } from '@gaios/engine/internal';
+import { printable } from '@gaios/sm-base';
 import { nodesInWords } from '@gaios/services/internal';
 import { counted, groupBy } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
+import { problemsBesideReplication, problemsOf, type JudgedNode } from '../health/cluster.ts';
 import { isStalledOn, isStoppedByFork, outageOf, stalledByError, type Outage } from '../health/group.ts';
 import type { Finding, Health, Link, NodeRow } from './data.ts';
 
@@ -15,6 +20,8 @@ export interface GroupHealth {
   /** 0: none. */
   readonly master: number;
   readonly hasQuorum: boolean;
+  /** The voters whose disks are full, if the group has no quorum without them. */
+  readonly full?: readonly number[];
   /** Members that are up, with another disk than the bound one. */
   readonly rebuilding: readonly number[];
   /** Members that are up, and do not answer for this group. */
@@ -31,6 +38,8 @@ export interface GroupHealth {
 export interface ClusterFacts {
   readonly nodeId: number;
   readonly state: NodeStatus['state'] | 'removed';
+  /** What `gaios status` would get from this node. */
+  readonly status: JudgedNode;
   /** Including this one. */
   readonly nodes: readonly Pick<NodeRow, 'nodeId' | 'state'>[];
   readonly links: readonly Link[];
@@ -68,26 +77,30 @@ export const healthOf = (facts: ClusterFacts): Health => {
     ...stuck.map((text) => ({ text })),
     ...nodeFaults(facts),
     ...memberFaults(facts),
+    ...problemsBesideReplication([facts.status]).map((text) => ({ text: printable(text) })),
   ];
   const [first] = findings;
   if (first === undefined) {
+    const change = changesInBrief(facts) || problemsOf([facts.status])[0];
+    if (change !== undefined)
+      return { level: 'changing', sentence: `The cluster is changing: ${change}.`, findings };
     const here = groups.filter((group) => group.state !== 'elsewhere').length;
     const served = every(groups.length, 'group', 'has', 'have');
-    const sentence = `The cluster is healthy: ${nodesInBrief(facts)}, and ${served} a ${here < groups.length ? 'quorum' : 'master'}.`;
+    const sentence = `The cluster is healthy: ${every(facts.nodes.length, 'node', 'is up', 'are up')}, and ${served} a ${here < groups.length ? 'quorum' : 'master'}.`;
     return { level: 'healthy', sentence, findings };
   }
   if (outages.length > 0) return { level: 'unavailable', sentence: `${capital(first.text)}.`, findings };
   return { level: 'degraded', sentence: `The cluster is degraded: ${first.text}.`, findings };
 };
 
-/** What the nodes of a healthy cluster are doing. */
-const nodesInBrief = ({ nodes, groups, stopped = [], added = [] }: ClusterFacts): string => {
+/** The nodes that come or go in order. */
+const changesInBrief = ({ groups, stopped = [], added = [] }: ClusterFacts): string => {
   const joining = [...new Set([...added, ...groups.flatMap(({ catchingUp = [] }) => catchingUp)])];
   const clauses = [
     ...(stopped.length === 0 ? [] : [`${nodesAre(stopped)} shut down`]),
     ...(joining.length === 0 ? [] : [`${nodesAre(joining.toSorted((a, b) => a - b))} catching up`]),
   ];
-  return clauses.join(', ') || every(nodes.length, 'node', 'is up', 'are up');
+  return clauses.join(', ');
 };
 
 /** A replica that is stopped, or elsewhere, knows nothing of a master. */
@@ -114,7 +127,15 @@ const outagesOf = (facts: ClusterFacts): Finding[] => {
     ...lacking('quorum', withoutQuorum, whyNoQuorum(facts)),
     ...stallsOf(facts, 'all'),
     ...lacking('master', withoutMaster, whyNoMaster(withoutMaster, facts)),
+    ...withoutRoom(facts),
   ];
+};
+
+const withoutRoom = (facts: ClusterFacts): Finding[] => {
+  const some = facts.groups.filter((group) => group.full !== undefined && !isOut(group));
+  const where = nodesInWords([...new Set(some.flatMap(({ full = [] }) => full))].toSorted((a, b) => a - b));
+  const verb = some.length === 1 ? 'refuses' : 'refuse';
+  return about(some, facts, (name) => `${name} ${verb} commands, because the disk is full on ${where}`);
 };
 
 const whyNoQuorum = ({ nodeId, nodes, groups }: ClusterFacts): string => {

@@ -105,3 +105,8 @@ test('messages that have stopped are a problem, which is told once', () => {
     'messages from group 5 have stopped after a repair or restore',
   ]);
 });
+
+test('a full disk is told once, also if only a peer says so', () => {
+  const [one, two] = onAll(() => ({ leader: 1 })).map((each) => ({ ...each, fullPeers: [3] }));
+  expect(clusterHealth([one, two]).problems).toEqual(['the disk of node 3 is nearly full']);
+});

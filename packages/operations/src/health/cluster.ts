@@ -1,11 +1,12 @@
 /**
  * The health of a cluster, as a pure function of the statuses of its nodes. Each fork, stall and lost quorum is told once,
- * however many nodes and groups report it.
+ * however many nodes and groups report it. `gaios status` and the console call a cluster healthy only if it has no `problems`.
  */
 
 import type { GroupStatus } from '@gaios/services/internal';
-import { grouped, groupsText, nodesText, ranges } from '@gaios/backups/util/internal';
+import { distinct, grouped, groupsText, nodesText, ranges } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
+import { archiveProblems, encryptionProblems } from './backups.ts';
 import { isStalledOn, isStoppedByFork, outageOf, runs, stalledByError, type Outage } from './group.ts';
 import { nextSteps } from './members.ts';
 
@@ -21,6 +22,20 @@ export interface ClusterHealth {
   readonly nextSteps: readonly string[];
 }
 
+/** The parts of a status that the verdict depends on. The console gathers no more than these. */
+export type JudgedGroup = Pick<
+  GroupStatus,
+  'groupIdx' | 'state' | 'reason' | 'leader' | 'members' | 'quorumWaitsFor' | 'forks' | 'stall' | 'machines'
+>;
+
+export interface JudgedNode extends Pick<
+  NodeStatus,
+  'nodeId' | 'state' | 'absentLearners' | 'disk' | 'fullPeers' | 'backups'
+> {
+  readonly peers: readonly Pick<NodeStatus['peers'][number], 'nodeId' | 'state'>[];
+  readonly groups: readonly JudgedGroup[];
+}
+
 interface Fault {
   /** What is wrong, in a few words. */
   readonly problem: string;
@@ -29,10 +44,10 @@ interface Fault {
 }
 
 /** Why a group does not serve, if it does not. Only a replica that runs can tell. */
-const outageIn = (group: GroupStatus): Outage | undefined =>
+const outageIn = (group: JudgedGroup): Outage | undefined =>
   runs(group) ? outageOf(group, group.quorumWaitsFor === undefined, group.leader) : undefined;
 
-export const lacksQuorum = (group: GroupStatus): boolean => outageIn(group) === 'quorum';
+export const lacksQuorum = (group: JudgedGroup): boolean => outageIn(group) === 'quorum';
 
 /** An error stands for a node that has not answered. */
 export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHealth => {
@@ -40,15 +55,7 @@ export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHe
   const lost = lostQuorums(answers);
   const faults = [...lost, ...forks(answers), ...stalls(answers)];
   return {
-    problems: [
-      ...faults.map(({ problem }) => problem),
-      ...stoppedMessages(answers),
-      ...nodes.flatMap((each) => (each instanceof Error ? each.message : problemsOfNode(each))),
-      ...byNodes(answers, lostPeers).map(
-        ({ nodeIds, text }) =>
-          `${nodesText(nodeIds)} ${nodeIds.length === 1 ? 'has' : 'have'} no link to ${text}`,
-      ),
-    ],
+    problems: problemsOf(nodes),
     remarks: [
       ...byNodes(answers, remarksOfNode).map(({ nodeIds, text }) => `${nodesText(nodeIds)}: ${text}`),
       ...faults.map(({ text }) => text),
@@ -59,12 +66,38 @@ export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHe
   };
 };
 
+export const problemsOf = (nodes: readonly (JudgedNode | Error)[]): string[] => {
+  const answers = nodes.flatMap((each) => (each instanceof Error ? [] : each));
+  return [
+    ...[...lostQuorums(answers), ...forks(answers), ...stalls(answers)].map(({ problem }) => problem),
+    ...nodes.flatMap((each) => (each instanceof Error ? each.message : problemsOfNode(each))),
+    ...byNodes(answers, lostPeers).map(
+      ({ nodeIds, text }) =>
+        `${nodesText(nodeIds)} ${nodeIds.length === 1 ? 'has' : 'have'} no link to ${text}`,
+    ),
+    ...problemsBesideReplication(answers),
+  ];
+};
+
+/** The problems that no start, stop or change of members explains. */
+export const problemsBesideReplication = (answers: readonly JudgedNode[]): string[] => [
+  ...distinct(answers.flatMap(shortOfRoom)).map((nodeId) => `the disk of node ${nodeId} is nearly full`),
+  ...stoppedMessages(answers),
+  ...archiveProblems(answers),
+  ...encryptionProblems(answers),
+];
+
+const shortOfRoom = ({ nodeId, disk, fullPeers = [] }: JudgedNode): number[] => [
+  ...(disk?.level === 'low' || disk?.level === 'full' ? [nodeId] : []),
+  ...fullPeers,
+];
+
 /** So many nodes that say the same still get a line each. */
 const REPEATS_MAX = 3;
 
-const byNodes = (
-  answers: readonly NodeStatus[],
-  textsOf: (status: NodeStatus) => string[],
+const byNodes = <Status extends JudgedNode>(
+  answers: readonly Status[],
+  textsOf: (status: Status) => string[],
 ): { readonly nodeIds: readonly number[]; readonly text: string }[] => {
   const said = answers.flatMap((status) =>
     textsOf(status).map((text) => ({ nodeIds: [status.nodeId], text })),
@@ -77,10 +110,13 @@ const byNodes = (
 };
 
 /** The peers whose links matter. */
-export const awaitedPeers = ({ peers, absentLearners = [] }: NodeStatus): NodeStatus['peers'] =>
+export const awaitedPeers = <Peer extends { readonly nodeId: number }>({
+  peers,
+  absentLearners = [],
+}: Pick<NodeStatus, 'absentLearners'> & { readonly peers: readonly Peer[] }): Peer[] =>
   peers.filter(({ nodeId }) => !absentLearners.includes(nodeId));
 
-const lostPeers = (status: NodeStatus): string[] => {
+const lostPeers = (status: JudgedNode): string[] => {
   // A removed node stays among the peers for a while.
   const members = new Set(status.groups.flatMap((group) => group.members.map((member) => member.nodeId)));
   return awaitedPeers(status)
@@ -88,14 +124,13 @@ const lostPeers = (status: NodeStatus): string[] => {
     .map(({ nodeId }) => `node ${nodeId}`);
 };
 
-const problemsOfNode = ({ nodeId, state, groups, disk }: NodeStatus): string[] => {
-  const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
+const problemsOfNode = ({ nodeId, state, groups }: JudgedNode): string[] => {
+  const about = (what: string, has: (group: JudgedGroup) => boolean): string[] => {
     const found = groups.filter(has).map(({ groupIdx }) => groupIdx);
     return found.length === 0 ? [] : [`node ${nodeId} ${what} group ${ranges(found)}`];
   };
   return [
     ...(state === 'running' ? [] : [`node ${nodeId} is ${state}`]),
-    ...(disk?.level === 'low' || disk?.level === 'full' ? [`the disk of node ${nodeId} is nearly full`] : []),
     // `stalls` or `forks` tells of a stalled replica, once for all nodes.
     ...about('does not serve', (group) => !runs(group) && !isStalledOn(group, nodeId)),
     ...about('has no leader for', (group) => outageIn(group) === 'leader'),
@@ -124,7 +159,7 @@ const remarksOfGroups = ({ nodeId, groups }: NodeStatus): string[] => [
   ),
 ];
 
-const lostQuorums = (answers: readonly NodeStatus[]): Fault[] => {
+const lostQuorums = (answers: readonly JudgedNode[]): Fault[] => {
   // A node that was paused or cut off reaches nobody, while the others may serve. `lostPeers` tells of its links.
   const led = answers.flatMap(({ nodeId, groups }) =>
     groups.filter((group) => group.leader === nodeId && runs(group) && !lacksQuorum(group)),
@@ -142,14 +177,14 @@ const lostQuorums = (answers: readonly NodeStatus[]): Fault[] => {
 };
 
 /** These messages wait until an operator decides about them. */
-const stoppedMessages = (answers: readonly NodeStatus[]): string[] => {
+const stoppedMessages = (answers: readonly JudgedNode[]): string[] => {
   const some = answers.flatMap(({ groups }) =>
     groups.filter(({ machines = [] }) => machines.some((each) => each.stoppedChannels !== undefined)),
   );
   return some.length === 0 ? [] : [`messages from ${groupsOf(some)} have stopped after a repair or restore`];
 };
 
-const forks = (answers: readonly NodeStatus[]): Fault[] => {
+const forks = (answers: readonly JudgedNode[]): Fault[] => {
   const found = answers.flatMap(({ groups }) =>
     groups.flatMap(({ groupIdx, forks: each = [] }) => each.map((fork) => ({ groupIdx, ...fork }))),
   );
@@ -177,7 +212,7 @@ const reloads = (answers: readonly NodeStatus[]): string[] => {
   });
 };
 
-const stalls = (answers: readonly NodeStatus[]): Fault[] => {
+const stalls = (answers: readonly JudgedNode[]): Fault[] => {
   const all = answers.flatMap(({ nodeId, groups }) => groups.map((group) => ({ nodeId, ...group })));
   const found = grouped(all, ({ groupIdx }) => `${groupIdx}`).flatMap((views) => {
     const nodeIds = stalledByError(views);
