@@ -148,7 +148,9 @@ export class GroupState {
     let results: (R | ExecutedBefore)[] = [];
     const body = (): void => {
       results = contexts.map((context, index) =>
-        contains(at, context) ? EXECUTED_BEFORE : writes.step((database) => apply(database, index)),
+        contains(at, context)
+          ? EXECUTED_BEFORE
+          : writes.step((database) => apply(database, index), 'operation', context.clusterVersion),
       );
     };
     const end = positionAfter(at, last);

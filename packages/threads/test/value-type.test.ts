@@ -32,3 +32,10 @@ test('each value of a batch crosses with its type', () => {
   const contexts = values.map((_, batchIndex) => ({ groupIdx: 0, instanceId: 1, batchIndex, nowMs: 0 }));
   expect(unpackBatch(packBatch(values, contexts, new Map()), 0, 1).values).toStrictEqual(values);
 });
+
+test('a machine on a thread learns which operations are of cluster version 1', () => {
+  const at = { groupIdx: 0, instanceId: 1, batchIndex: 0, nowMs: 1, version: 1 };
+  const contexts = [{ ...at, clusterVersion: 1 }, at];
+  const packed = packBatch([Uint8Array.of(1), Uint8Array.of(2)], contexts, new Map());
+  expect(unpackBatch(packed, 0, 1).contexts).toEqual(contexts);
+});

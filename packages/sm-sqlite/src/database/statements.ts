@@ -12,6 +12,7 @@ import { Cache } from '../sql/cache.ts';
 import { violationDetector } from '../sql/deferred-keys.ts';
 import { forgetter, SqlFunctions, type Source } from '../sql/determinism.ts';
 import { GenericPlans } from '../sql/generic-plans.ts';
+import { keepingDigits } from '../sql/large-integers.ts';
 import { codeOf, isOfStorage, messageOf, toNativeError, withShortStack } from '../base/errors.ts';
 import type {
   MachineDatabase,
@@ -97,6 +98,8 @@ export class OpenDatabase implements OwnDatabase {
   readonly #ownsPrefix: boolean;
   #fault: { readonly error: unknown } | undefined;
   #isInStep = false;
+  /** The present step gets large INTEGERs as rounded numbers, as it did when it first ran. */
+  #rounds = false;
   /** What the transaction of `migrating` has turned out to need. It runs again for each. */
   readonly #needs = new Set<'keys off' | 'savepoint'>();
   /** Set during a dry run. Throwing it rolls the transaction back. */
@@ -144,11 +147,18 @@ export class OpenDatabase implements OwnDatabase {
    *
    * If the disk failed or the transaction was ended, throws the error even if the user's code has caught it. Otherwise
    * the replicas would get different results, and later statements would be committed separately.
+   *
+   * Large INTEGERs are rounded under cluster version 1, and in a step of the schema, which knows no cluster version.
    */
-  step<T>(body: (database: MachineDatabase) => T, kind: 'operation' | 'migration' = 'operation'): T {
+  step<T>(
+    body: (database: MachineDatabase) => T,
+    kind: 'operation' | 'migration' = 'operation',
+    clusterVersion?: number,
+  ): T {
     this.forget();
     UserDatabase.begin(this.#user, kind);
     this.#isInStep = true;
+    this.#rounds = kind === 'migration' || clusterVersion === 1;
     try {
       const result = body(this.#user);
       this.#check();
@@ -158,7 +168,7 @@ export class OpenDatabase implements OwnDatabase {
       return result;
     } finally {
       this.#fault = undefined;
-      this.#isInStep = false;
+      this.#isInStep = this.#rounds = false;
       UserDatabase.end(this.#user);
     }
   }
@@ -260,12 +270,15 @@ export class OpenDatabase implements OwnDatabase {
     throw error;
   }
 
-  execute<T>(method: Method<T>, given: string, parameters: SqlParameters): T {
+  execute<T>(method: Method<T>, given: string, parameters: SqlParameters, isOfUser = false): T {
     const sql = this.binding.sql(given);
     this.#check();
     try {
       const statement = this.#statements.of(sql);
-      const result = method(statement, parameters);
+      const result =
+        isOfUser && !this.#rounds
+          ? keepingDigits(method, statement, parameters)
+          : method(statement, parameters);
       const { used } = this.functions;
       // With RETURNING, a query writes. And SQLite regards savepoints as read-only.
       if (method === runOnly || !statement.readonly)
@@ -288,10 +301,10 @@ export class OpenDatabase implements OwnDatabase {
   }
 
   /** Outside the log, SQL sees this node's clock and random numbers, as JavaScript does. */
-  #locally<T>(sql: string, read: (isInLog: boolean) => T): T {
+  #locally<T>(sql: string, read: (isInLog: boolean, rounds: boolean) => T): T {
     return this.functions.during(this.#isInStep ? undefined : new LocalSource(), () => {
       try {
-        return read(this.#isInStep);
+        return read(this.#isInStep, this.#rounds);
       } finally {
         this.#dropIfTimed(sql);
       }
@@ -370,7 +383,7 @@ class LocalSource implements Source {
   }
 }
 
-type AroundRead = <T>(sql: string, read: (isInLog: boolean) => T) => T;
+type AroundRead = <T>(sql: string, read: (isInLog: boolean, rounds: boolean) => T) => T;
 
 /** A view of the open database that only reads. */
 class ReadOnlyDatabase implements ReadDatabase {
@@ -407,9 +420,10 @@ class ReadOnlyDatabase implements ReadDatabase {
     try {
       this.#transactions.restore();
       const values = this.#binding.parameters(parameters);
-      return this.#around(sql, (isInLog) => {
+      return this.#around(sql, (isInLog, rounds) => {
         const written = this.#reading(sql);
-        return method(isInLog ? written : this.#plans.choose(written, values), values);
+        const statement = isInLog ? written : this.#plans.choose(written, values);
+        return rounds ? method(statement, values) : keepingDigits(method, statement, values);
       });
     } catch (error) {
       this.#statements.onError(error);

@@ -23,7 +23,7 @@ const inMode = (statement: Database.Statement & { [MODE]?: Mode }, mode: Mode): 
 };
 
 /** Without the check of the length, V8 discards the optimized code of its callers again and again. */
-const isMarked = (parameters: readonly unknown[], marker: symbol): boolean =>
+export const isMarked = (parameters: readonly unknown[], marker: symbol): boolean =>
   parameters.length > 0 && parameters[0] === marker;
 
 const methodOf =

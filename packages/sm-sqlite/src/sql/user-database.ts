@@ -28,7 +28,7 @@ import type { Summary } from './summary.ts';
 
 /** The database as Gaios's own code uses it. It executes any SQL. */
 export interface OwnDatabase extends MachineDatabase, BatchDatabase {
-  execute<T>(method: Method<T>, sql: string, parameters: SqlParameters): T;
+  execute<T>(method: Method<T>, sql: string, parameters: SqlParameters, isOfUser?: boolean): T;
   summarize(sql: string): readonly Summary[];
   /** Fails the operation or migration with this error, even if the user's code catches it. */
   abort(error: unknown): never;
@@ -226,7 +226,7 @@ export class UserDatabase implements MachineDatabase {
     const own = this.#own;
     const summary = this.#checkFirst(sql, parameters);
     const result = this.#agreeing(summary, () =>
-      own.execute(method, sql, own.binding.parameters(parameters)),
+      own.execute(method, sql, own.binding.parameters(parameters), true),
     );
     if (summary?.changeCount === 'set') this.#hasOldChanges = false;
     return result;

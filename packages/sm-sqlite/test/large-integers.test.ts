@@ -1,0 +1,53 @@
+/** An INTEGER keeps its digits, except in the operations that a release has executed with rounded ones. */
+
+import { afterEach, expect, test } from '@jest/globals';
+import { contextOf } from '@gaios/sm-base/internal';
+import { SqliteStateMachine } from '../src/index.ts';
+import { Bench, bytes } from './support/numbers.ts';
+import { StrictLog } from './support/strict-log.ts';
+
+const bench = new Bench();
+afterEach(() => bench.end());
+
+const TABLE = 'CREATE TABLE users (id INTEGER PRIMARY KEY, age INTEGER, photo BLOB) STRICT';
+const ID = 2n ** 53n + 1n;
+
+class Users extends SqliteStateMachine {
+  smId = 1;
+  migrations = [TABLE];
+  body;
+  apply(database) {
+    return this.body(database, (sql) => this.look(sql));
+  }
+  look(sql) {
+    return this.read(0, (database) => database.value(sql));
+  }
+}
+
+test.each([
+  [1, Number(ID)],
+  [2, ID],
+])('an operation of cluster version %d reads a large id as %s', (clusterVersion, id) => {
+  const users = bench.keep(new Users({ directory: bench.folder() }));
+  users.body = (database, look) => [
+    database.run('INSERT INTO users VALUES (?, 7, NULL)', ID).lastInsertRowid,
+    database.value('SELECT id FROM users'),
+    { ...database.get('UPDATE users SET age = age + 1 RETURNING id, age') },
+    look('SELECT id FROM users'),
+  ];
+  const context = contextOf(0, { instanceId: 1, batchIndex: 0, nowMs: 1, clusterVersion });
+  expect(users.execute(bytes(''), context)).toEqual([id, id, { id, age: 8 }, id]);
+  expect([users.look('SELECT id FROM users'), users.look('SELECT age FROM users')]).toEqual([ID, 8]);
+});
+
+test('commands and views get a bigint only for an INTEGER that a number cannot hold', () => {
+  const log = new StrictLog(bench, [[TABLE]]).upgrade(4);
+  const ids = [-(2n ** 63n), -(2n ** 53n), -(2 ** 53) + 1, 2 ** 53 - 1, 2n ** 53n, ID, 2n ** 63n - 1n];
+  for (const id of ids) log.call((database) => database.run("INSERT INTO users VALUES (?, 7, x'01')", id));
+  const read = (database) => [
+    database.all('SELECT id, age FROM users ORDER BY id'),
+    database.array('SELECT id, 1e18, length(photo), NULL FROM users WHERE id = ?', ID),
+  ];
+  const expected = [ids.map((id) => ({ id, age: 7 })), [ID, 1e18, 1, null]];
+  expect([log.call(read), log.view(read)]).toEqual([expected, expected]);
+});
