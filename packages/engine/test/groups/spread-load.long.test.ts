@@ -12,8 +12,12 @@ let commits: () => number[];
 
 beforeEach(async () => {
   // A round of comparisons would add commits of its own.
-  const node = { tuning: { compareIntervalMs: 0 } };
-  cluster = await TestCluster.start({ groupCount: GROUPS, stateMachines: () => [new Counter()], node });
+  const tuning = { compareIntervalMs: 0 };
+  cluster = await TestCluster.start({
+    groupCount: GROUPS,
+    stateMachines: () => [new Counter()],
+    node: { tuning },
+  });
   const leader = cluster.node(1);
   await cluster.until('all are led', () => leader.status().groups.every((group) => group.leader !== 0));
   await cluster.advance(2_000);
