@@ -150,7 +150,7 @@ export class GroupState {
       results = contexts.map((context, index) =>
         contains(at, context)
           ? EXECUTED_BEFORE
-          : writes.step((database) => apply(database, index), 'operation', context.clusterVersion),
+          : writes.step((database) => apply(database, index), 'operation', context.clusterVersion === 1),
       );
     };
     const end = positionAfter(at, last);

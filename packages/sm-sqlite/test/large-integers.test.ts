@@ -51,3 +51,16 @@ test('commands and views get a bigint only for an INTEGER that a number cannot h
   const expected = [ids.map((id) => ({ id, age: 7 })), [ID, 1e18, 1, null]];
   expect([log.call(read), log.view(read)]).toEqual([expected, expected]);
 });
+
+test('a step with a version keeps the digits, and a plain step reads what it did in earlier releases', () => {
+  const seen = [];
+  const step = (database) => void seen.push(database.value(`SELECT ${ID}`));
+  class Migrated extends Users {
+    static version = 2;
+    migrations = [TABLE, step, { version: 2, step }];
+    body = () => {};
+  }
+  const users = bench.keep(new Migrated({ directory: bench.folder() }));
+  users.execute(bytes(''), contextOf(0, { instanceId: 1, batchIndex: 0, nowMs: 1, version: 2 }));
+  expect(seen).toEqual([Number(ID), ID]);
+});

@@ -159,6 +159,7 @@ export class GroupSteps {
         writes.step(
           (database) => steps.run(database, this.#steps[index]!, index, { isStrict: false, features }, check),
           'migration',
+          this.#versions[index] === 1,
         );
         if (isAtEntry && index === to - 1) steps.checkKeys(writes);
       } catch (error) {

@@ -148,17 +148,17 @@ export class OpenDatabase implements OwnDatabase {
    * If the disk failed or the transaction was ended, throws the error even if the user's code has caught it. Otherwise
    * the replicas would get different results, and later statements would be committed separately.
    *
-   * Large INTEGERs are rounded under cluster version 1, and in a step of the schema, which knows no cluster version.
+   * `rounds` is for what Gaios 0.11.0 may have run too, which read large INTEGERs as rounded numbers.
    */
   step<T>(
     body: (database: MachineDatabase) => T,
     kind: 'operation' | 'migration' = 'operation',
-    clusterVersion?: number,
+    rounds = false,
   ): T {
     this.forget();
     UserDatabase.begin(this.#user, kind);
     this.#isInStep = true;
-    this.#rounds = kind === 'migration' || clusterVersion === 1;
+    this.#rounds = rounds;
     try {
       const result = body(this.#user);
       this.#check();
