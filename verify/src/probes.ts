@@ -24,6 +24,7 @@ import { strictNodeProbes } from './strict/node-probes.ts';
 import { strictReplicaProbes } from './strict/replica-probes.ts';
 import { sqliteProbes } from './strict/sqlite-probes.ts';
 import { threadProbes } from './trouble/thread-probes.ts';
+import { integerProbes } from './versions/integer-probes.ts';
 import { valueTypeProbes } from './versions/value-type-probes.ts';
 
 export const probes = {
@@ -52,6 +53,7 @@ export const probes = {
   ...copyProbes,
   ...loadProbes,
   ...valueTypeProbes,
+  ...integerProbes,
 } as const;
 
 export type ProbeName = keyof typeof probes;

@@ -5,6 +5,8 @@ import { bug, engine, probe, services, threads, type ByVersions, type PlantedBug
 const deployment: ByVersions = { by: 'versions', given: { voters: 3, learners: 0, spares: 0, groups: 1 } };
 const upgrade: ByVersions = { ...deployment, name: 'upgrade' };
 const steps = probe('stepsThatChangeRows');
+const integers = probe('largeIntegers');
+const GROUP_STATE = 'packages/sm-sqlite/src/group-state.ts';
 const GROUP_STEPS = 'packages/sm-sqlite/src/database/group-steps.ts';
 
 export const versionBugs = {
@@ -93,5 +95,20 @@ export const versionBugs = {
     file: 'packages/sm-base/src/state-machine.ts',
     find: 'if (clusterVersion !== 1) return value;',
     replace: 'if (clusterVersion === undefined) return value;',
+  }),
+  'old-integer-keeps-digits': bug('versions', 'an old entry reads a large INTEGER as a bigint', integers, {
+    file: GROUP_STATE,
+    find: 'context.clusterVersion === 1',
+    replace: 'false',
+  }),
+  'new-integer-is-rounded': bug('versions', 'a new entry reads a large INTEGER as a number', integers, {
+    file: GROUP_STATE,
+    find: 'context.clusterVersion === 1',
+    replace: 'true',
+  }),
+  'old-read-keeps-digits': bug('versions', 'in an old entry, `read` gives a bigint', integers, {
+    file: 'packages/sm-sqlite/src/database/statements.ts',
+    find: 'read(this.#isInStep, this.#rounds)',
+    replace: 'read(this.#isInStep, false)',
   }),
 } as const satisfies Readonly<Record<string, PlantedBug>>;
