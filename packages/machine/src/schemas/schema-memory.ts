@@ -31,7 +31,7 @@ export class SchemaMemory {
   #parts = 0;
   #takenBytes = 0;
   #bytesMax: number | undefined;
-  /** Undefined once the event loop has gone on, since other work has then used the heap. */
+  /** Undefined after the synchronous part, and once the event loop has gone on, since other work has then used the heap. */
   #lastBytes: number | undefined;
   #isOver = false;
 
@@ -43,6 +43,7 @@ export class SchemaMemory {
       return body();
     } finally {
       current = outer;
+      this.#lastBytes = undefined;
     }
   }
 

@@ -29,3 +29,15 @@ test('a schema may sort a large argument in place', () => {
   const output = validate('add', schemaOf(sort), encodeValue(numbers), true);
   expect(decodeValue(output)).toEqual(numbers.toReversed());
 });
+
+test('what the process allocates before an asynchronous schema goes on does not count for it', async () => {
+  const check = async (value) => {
+    await Promise.resolve([...value]);
+    return { value: [...value] };
+  };
+  const schema = { '~standard': { version: 1, vendor: 'other', validate: check } };
+  const output = validate('add', schema, encodeValue(numbers), true);
+  const other = Array.from({ length: 20 }, () => 'x'.repeat(2 ** 23).toUpperCase());
+  expect(decodeValue(await output)).toEqual(numbers);
+  expect(other).toHaveLength(20);
+});
