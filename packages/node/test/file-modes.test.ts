@@ -71,3 +71,14 @@ test('a folder with other things stays open, but the data is closed, also that o
   await store();
   expect([modeOf('data'), modeOf('data/index.html'), withValue().filter(isOpen)]).toEqual([0o755, 0o755, []]);
 });
+
+test('the files of a program keep their modes, even if their names look like ours', async () => {
+  const own = ['data', 'data/gaios.yaml', 'data/machines', 'data/machines/counter.js'];
+  const aside = 'data/machines/0-1-set-aside-5';
+  mkdirSync(join(root, aside), { recursive: true });
+  for (const name of [own[1], own[3]]) writeFileSync(join(root, name), '');
+  for (const name of all()) chmodSync(join(root, name), 0o755);
+  await store();
+  expect([...own, aside].map(modeOf)).toEqual([0o755, 0o755, 0o755, 0o755, 0o750]);
+  expect(withValue().filter(isOpen)).toEqual([]);
+});

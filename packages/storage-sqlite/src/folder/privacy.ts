@@ -14,25 +14,34 @@ const OTHERS = 0o007;
 /** A folder with this bit is meant for all users, as `/tmp` is. */
 const STICKY = 0o1000;
 const OURS =
-  /^(gaios\.|set-aside-|(checkpoints|machines|trials|repair\.pending|skips\.json|watchdog\.json)$)/;
+  /^(gaios\.(db|journal|segment|marker|place|lock|pid|ballast|cluster|met|restore)\b|set-aside-|(checkpoints|machines|trials|repair\.pending|skips\.json|watchdog\.json)$)/;
+const OURS_IN_MACHINES = /^(\d+-\d+|group-\d+-sm-\d+)(-set-aside-\d+)?$/;
 
 /** A data folder may also hold other things, such as the application. Then only our part of it is closed. */
 export function closeDataFolder(folder: string): void {
   const names = readdirSync(folder).filter((name) => name !== 'lost+found');
   const ours = names.filter((name) => OURS.test(name));
-  if (ours.length === names.length) closeToOthers(folder);
-  for (const name of ours) closeToOthers(join(folder, name));
+  const isShared = ours.length < names.length;
+  if (!isShared) closeToOthers(folder);
+  // An application may keep its code in a folder `machines`.
+  for (const name of ours)
+    closeToOthers(join(folder, name), isShared && name === 'machines' ? OURS_IN_MACHINES : undefined);
 }
 
-/** Closes what is in a folder, if the folder itself is not ours to close, as with a mounted volume. */
-export function closeToOthers(path: string): void {
+/**
+ * Closes what is in a folder, if the folder itself is not ours to close, as with a mounted volume. With `only`, it closes just
+ * the entries with those names.
+ */
+export function closeToOthers(path: string, only?: RegExp): void {
   const self = process.geteuid?.();
   try {
     // Whoever can make a link must not lead root to other files.
     const found = (self === 0 ? lstatSync : statSync)(path);
     if (self === undefined || found.isSymbolicLink() || (found.mode & OTHERS) === 0) return;
-    if (found.uid === self && (found.mode & STICKY) === 0) chmodSync(path, found.mode & 0o7770);
-    else if (found.isDirectory()) for (const name of readdirSync(path)) closeToOthers(join(path, name));
+    if (only === undefined && found.uid === self && (found.mode & STICKY) === 0)
+      chmodSync(path, found.mode & 0o7770);
+    else if (found.isDirectory())
+      for (const name of readdirSync(path)) if (only?.test(name) ?? true) closeToOthers(join(path, name));
   } catch {
     // Some file systems have no modes, and a running node removes files.
   }
