@@ -155,13 +155,14 @@ test('an import as production goes on with the work, and repeats no version of a
   }
 }, 60_000);
 
-test('a repair of restored folders makes a copy, too, unless it is told otherwise', async () => {
+test('a repair must be told whether it makes a copy', async () => {
   await backUp();
   const repair = async (...flags: string[]) => {
     const plan = await gaios(['repair', 'plan', '--restored', '--json', at('production')]);
     return gaios(['repair', 'apply', '--plan-hash', JSON.parse(plan.out).hash, ...flags, at('production')]);
   };
-  expect(await repair()).toMatchObject({ code: 0, err: expect.stringContaining('IS A COPY') });
+  expect(await repair()).toMatchObject({ code: 2, err: expect.stringContaining('Add --as production') });
+  expect(await repair('--as', 'copy')).toMatchObject({ code: 0 });
   const copy = await run(at('production'));
   await expectIdle(copy);
   await copy.close();

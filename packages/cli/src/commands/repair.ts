@@ -8,7 +8,7 @@ import { askFirst } from '../admin/ask.ts';
 import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { usageError } from '../failure.ts';
-import { purposeOption, tellOfCopy, type PurposeFlags } from '../purpose.ts';
+import { purposeOption, requirePurpose, tellOfCopy, type PurposeFlags } from '../purpose.ts';
 import { applyRepair, type Applied } from '../repair/apply.ts';
 import { planJson, planText } from '../repair/describe.ts';
 import { onlinePlanText, onlineResultText } from '../repair/describe-online.ts';
@@ -64,6 +64,7 @@ export const registerRepair: Register = (parent, io) => {
     .addOption(purposeOption())
     .argument('<folders...>', FOLDERS)
     .action(async (folders: string[], flags: ApplyFlags) => {
+      requirePurpose(flags);
       const applied = await applyRepair(folders, flags.planHash, {
         as: flags.as,
         onFolder: (nodeId, what) => {
@@ -91,6 +92,7 @@ const registerOnline: Register = (repair, io) => {
       const { planHash, restart = false, as } = flags;
       if (restart && planHash === undefined)
         throw usageError('--restart needs --plan-hash. Run the command without either to see the plan');
+      if (planHash !== undefined) requirePurpose(flags);
       const plan = await askFirst(await clientsOf(flags, io), (client) =>
         client.post('/repair', { planHash, restart, as }, { signal: io.signal, timeoutMs: ONLINE_MS }),
       );

@@ -58,7 +58,7 @@ test('a moved folder must be adopted before a repair', async () => {
   const plan = await gaios(['repair', 'plan', '--json', moved]);
   const { hash } = JSON.parse(plan.out) as { hash: string };
   expect((await gaios(['repair', 'plan', moved])).out).toContain('HAS BEEN MOVED and must be adopted first');
-  const apply = ['repair', 'apply', '--plan-hash', hash, moved];
+  const apply = ['repair', 'apply', '--plan-hash', hash, '--as', 'production', moved];
   expect((await gaios(apply)).err).toContain('STORAGE_MOVED');
   await gaios(['disk', 'adopt', '--yes', moved]);
   expect(await gaios(apply)).toMatchObject({ code: 0 });

@@ -108,6 +108,7 @@ test('survivors with different groups go on together, and the lost voters are sh
   expect((await repair()).out).toMatch(new RegExp(`COPY of group 3[^]*MAY BE LOST[^]*--plan-hash ${hash}`));
   expect((await repair('--plan-hash', 'other')).err).toContain('has changed');
   expect((await repair('--restart')).code).toBe(2);
+  expect((await admin('repair', 'online', '--plan-hash', hash)).err).toContain('Add --as production');
 
   const open = nodeFiles.open.bind(nodeFiles);
   const full = jest
