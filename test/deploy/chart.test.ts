@@ -101,7 +101,7 @@ needs(
   'helm',
   'tar',
   'history',
-)('the values of an installation of the last release give the manifests that it has', () => {
+)('the values of an installation of the last release give its manifests, but for one new flag', () => {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-chart-'));
   try {
     const input = execFileSync('git', ['archive', `${LAST_RELEASE}:deploy/helm/gaios`], { cwd: root });
@@ -115,7 +115,7 @@ needs(
           /(gaios[-:])\d+\.\d+\.\d+/g,
           '$1VERSION',
         );
-      expect(textOf(CHART)).toBe(textOf(folder));
+      expect(textOf(CHART)).toBe(textOf(folder).replace('[gaios, serve]', '[gaios, serve, --persistent-data]'));
     }
   } finally {
     rmSync(folder, { recursive: true });

@@ -228,20 +228,24 @@ describe('shipping', () => {
       shipping.sent(receiver, 1, take());
       return shipping;
     };
-    expect(() => receiving().sent(receiver, 3, ask)).toThrow(/asks for a checkpoint while it receives one/);
+    const [next, asksAgain] = [{ ...ask, round: 2 }, /asks for a checkpoint while it receives one/];
+    expect(() => receiving().sent(receiver, 3, next)).toThrow(asksAgain);
+    expect(() => receiving().sent(receiver, 1, ask)).toThrow(asksAgain);
+    // The first round's question to another peer may have waited in its link.
+    expect(() => receiving().sent(receiver, 3, ask)).not.toThrow();
     expect(() => receiving().sent(receiver, 3, take(8))).toThrow(/takes a checkpoint from node 3/);
     expect(() => receiving().sent(receiver, 1, take(8))).not.toThrow();
     for (const end of [ack('fail'), installed(10, false)]) {
       const ended = receiving();
       ended.sent(receiver, 1, end);
-      expect(() => ended.sent(receiver, 3, ask)).not.toThrow();
+      expect(() => ended.sent(receiver, 3, next)).not.toThrow();
     }
     const refused = receiving();
     refused.received(receiver, 1, { kind: 'RefuseCheckpoint', groupIdx: 0, transfer: 7, reason: 'gone' });
-    expect(() => refused.sent(receiver, 3, ask)).not.toThrow();
+    expect(() => refused.sent(receiver, 3, next)).not.toThrow();
     const silent = receiving();
     nowMs = 10_001;
-    expect(() => silent.sent(receiver, 3, ask)).not.toThrow();
+    expect(() => silent.sent(receiver, 3, next)).not.toThrow();
   });
 });
 

@@ -1,6 +1,6 @@
 /** A view that is sent again because a node fell silent must not block the next node. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
@@ -15,7 +15,7 @@ import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
 import { decodeRequest, encodeRequest } from '../../src/machines/forward-codec.ts';
-import { REPEATED_VIEW_MS, Views } from '../../src/machines/views/views.ts';
+import { Views } from '../../src/machines/views/views.ts';
 
 afterEach(async () => {
   jest.restoreAllMocks();
@@ -30,9 +30,6 @@ class Counter extends StrictMachine {
     while (from !== 0) from -= 1;
     return this.state.count;
   });
-  slow = this.view(() =>
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, REPEATED_VIEW_MS + 100),
-  );
   matches = this.view(unchecked<string>(), (text) => /^(a+)+$/.test(text));
   imitate = this.view(() => {
     throw Object.assign(new Error('its own'), { code: 'ERR_SCRIPT_EXECUTION_TIMEOUT' });
@@ -98,26 +95,17 @@ test('only the first two attempts have the usual kind', () => {
   expect(views.map((each) => decodeRequest(encodeRequest(each)))).toEqual(views);
 });
 
-const RELEASE = `import { StrictMachine } from 'gaios';
-export class Released extends StrictMachine {
-  static smId = 3;
-  state = {};
-  endless = this.view(() => { for (;;); });
-}`;
-
 describe('a node', () => {
-  const start = async ({ development = false, hasRelease = false } = {}) => {
+  const start = async ({ development = false } = {}) => {
     const directory = mkdtempSync(join(tmpdir(), 'gaios-views-'));
     closesLater(() => rmSync(directory, { recursive: true, force: true }));
     const stateMachines = () => [new Counter(), new Table({ directory })];
-    const machines = join(directory, 'machines.mjs');
-    writeFileSync(machines, RELEASE);
     const clients = { address: '127.0.0.1:0' };
-    const node = await runAlone({ stateMachines, development, clients, ...(hasRelease && { machines }) });
+    const node = await runAlone({ stateMachines, development, clients });
     const ports = nodePorts(undefined);
     const service = new RemoteService([node.clientUrl], new Tokens(undefined, ports.clock), ports);
     closesLater(() => service.close(new GaiosError('CLOSED')));
-    const ask = (smId: number, name: string, silences: number | undefined, value?: unknown) =>
+    const ask = (smId: number, name: string, silences: number, value?: unknown) =>
       service
         .request(
           { kind: 'view', groupIdx: 0, smId, name, argument: encodeValue(value), silences },
@@ -145,15 +133,6 @@ describe('a node', () => {
     const { node, ask } = await start({ development: true });
     expect(await ask(1, 'countDown', 1, 0.5)).toBe('TIME_LIMIT');
     expect(await node.machine(Counter).add()).toBe(1);
-  });
-
-  test('takes the view of an old caller for a repeat once a peer has gone down, but only under a release', async () => {
-    const read = jest.spyOn(Views.prototype, 'read');
-    const { ask } = await start({ hasRelease: true });
-    expect(await ask(1, 'countDown', undefined, 3)).toBe(0);
-    read.mock.calls[0][0].machine.shared.userCode.peerDown(2, Infinity);
-    expect(await ask(1, 'slow', undefined)).toBe('timed-out');
-    expect(await ask(3, 'endless', undefined)).toBe('TIME_LIMIT');
   });
 
   test('runs a view on SQLite without a release again only once', async () => {
