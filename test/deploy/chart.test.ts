@@ -115,7 +115,9 @@ needs(
           /(gaios[-:])\d+\.\d+\.\d+/g,
           '$1VERSION',
         );
-      expect(textOf(CHART)).toBe(textOf(folder).replace('[gaios, serve]', '[gaios, serve, --persistent-data]'));
+      expect(textOf(CHART)).toBe(
+        textOf(folder).replace('[gaios, serve]', '[gaios, serve, --persistent-data]'),
+      );
     }
   } finally {
     rmSync(folder, { recursive: true });

@@ -219,7 +219,9 @@ needs('root')('commands that root runs keep the owner of the folder', async () =
     await gaios(['checkpoint', 'import', '--as', 'production', backup, ...NODES, '--out', out]),
   ).toMatchObject({ code: 0 });
   const { hash } = JSON.parse((await gaios(['repair', 'plan', '--json', folder])).out) as { hash: string };
-  expect(await gaios(['repair', 'apply', '--plan-hash', hash, '--as', 'production', folder])).toMatchObject({ code: 0 });
+  expect(await gaios(['repair', 'apply', '--plan-hash', hash, '--as', 'production', folder])).toMatchObject({
+    code: 0,
+  });
   expect(below(directory).filter((path) => fs.statSync(path).uid !== user)).toEqual([]);
 });
 
