@@ -15,7 +15,8 @@ afterEach(closeAll);
 class Broken extends StateMachine {
   readonly smId = 1;
   execute(): never {
-    throw new Error(RAW);
+    // The status shows the message of a disk's error, but of no other.
+    throw Object.assign(new Error(RAW), { code: 'SQLITE_IOERR' });
   }
 }
 
