@@ -204,7 +204,9 @@ test('a new node that computes another state gets no vote, although one is waiti
   await add(0);
   await cluster.advance(30_000);
   await cluster.retire(3);
-  await expect(cluster.rollOut({ stateMachines: hashed(2) })).rejects.toThrow('differs from the majority in the state');
+  await expect(cluster.rollOut({ stateMachines: hashed(2) })).rejects.toThrow(
+    'differs from the majority in the state',
+  );
   expect(votersOf(0)).toEqual([1, 2, 3]);
 });
 

@@ -35,8 +35,10 @@ const changed = (name: string): string => {
       ${
         {
           InMemory: 'execute(given) { super.execute(value); return super.execute(given); }',
-          InFolder: 'applyBatch(store, all, at) { return super.applyBatch(store, [{ value }, ...all], at).slice(1); }',
-        }[name] ?? 'apply(database, given) { super.apply(database, value); return super.apply(database, given); }'
+          InFolder:
+            'applyBatch(store, all, at) { return super.applyBatch(store, [{ value }, ...all], at).slice(1); }',
+        }[name] ??
+        'apply(database, given) { super.apply(database, value); return super.apply(database, given); }'
       }
     }`;
   writeFileSync(file, source);
@@ -65,9 +67,9 @@ describe.each(['the main thread', 'threads'])('on %s', (where) => {
     {
       await using cluster = await start(1, { groupCount });
       const { node } = cluster;
-      let isMoving = true;
+      const stop = new AbortController();
       const move = async (smId: number, record: number): Promise<void> => {
-        for (let from = record % groupCount, to; isMoving; from = to) {
+        for (let from = record % groupCount, to; !stop.signal.aborted; from = to) {
           to = (from + 1 + (record % 3)) % groupCount;
           await write(node, [`add ${record}`], smId, to);
           await write(node, [`remove ${record}`], smId, from);
@@ -78,13 +80,15 @@ describe.each(['the main thread', 'threads'])('on %s', (where) => {
         for (const record of records) await write(node, [`add ${record}`], smId, record % groupCount);
       const moving = ALL.flatMap((smId) => records.map((record) => move(smId, record)));
       for (const to of backups) await node.backup({ to });
-      isMoving = false;
+      stop.abort();
       await Promise.all(moving);
     }
     for (const backup of backups) {
       await using restored = await start(1, { groupCount, dataDir: (await restore(backup)).dataDir });
       for (const smId of ALL) {
-        const read = await Promise.all(range(groupCount).map((groupIdx) => restored.node.read(groupIdx, smId)));
+        const read = await Promise.all(
+          range(groupCount).map((groupIdx) => restored.node.read(groupIdx, smId)),
+        );
         expect(new Set(read.flatMap(({ result }) => result))).toEqual(new Set(records.map(String)));
       }
     }
@@ -92,7 +96,10 @@ describe.each(['the main thread', 'threads'])('on %s', (where) => {
 
   const archiving = async (count: number) => {
     const to = newFolder();
-    const cluster = await start(count, { backups: { to, logEveryMs: 100 }, tuning: { compareIntervalMs: 50 } });
+    const cluster = await start(count, {
+      backups: { to, logEveryMs: 100 },
+      tuning: { compareIntervalMs: 50 },
+    });
     const reached = (atMs: number) =>
       cluster.all.some((node) => node.status().backups.log?.restorable?.atMs >= atMs);
     await until('the first backup', () => reached(0));
