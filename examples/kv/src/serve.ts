@@ -1,6 +1,6 @@
 /** The command `serve`: runs one node in the foreground until SIGTERM or SIGINT. */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import {
@@ -91,6 +91,9 @@ export const serve = async (options: ServeOptions): Promise<number> => {
     });
   } catch (error) {
     await node.close();
+    // The folder has just got the cluster's name, with a number of groups that may be wrong.
+    if (knownGroups(options.dataDir) === undefined)
+      rmSync(join(options.dataDir, 'gaios.cluster'), { force: true });
     throw asStartupError(options, error);
   }
   registerRespMetrics(promClient, service.resp);

@@ -209,8 +209,8 @@ describe('errors at the start', () => {
           fails(args.map((arg, at) => (args[at - 1] === '--groups' ? groups : arg)));
         expect(await failsWith(2)).toMatch(refusal);
         expect(await failsWith(4)).toMatch(refusal);
-        // A folder that was made from a checkpoint does not have this file.
-        rmSync(join(cluster.dataDir(1), 'kv.groups'));
+        // A folder that was made from a checkpoint does not have these files.
+        for (const name of ['kv.groups', 'gaios.cluster']) rmSync(join(cluster.dataDir(1), name));
         expect(await failsWith(2)).toMatch(refusal);
         expect(await failsWith(4)).toMatch(/^error: the keys in .* are not spread over 4 groups/);
       } finally {
