@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
@@ -21,8 +21,11 @@ beforeAll(async () => {
   mkdirSync(gaios, { recursive: true });
   const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   symlinkSync(join(root, 'packages/node/node_modules/zod'), join(folder, 'node_modules/zod'));
-  for (const name of [...Object.keys(dependencies), '@esbuild', 'jose'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  for (const name of [...Object.keys(dependencies), '@esbuild', 'jose']) {
+    const link = join(folder, 'node_modules', name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(root, 'node_modules', name), link);
+  }
   project.write(
     'assemble.mjs',
     `import { assembleCode } from '${root}scripts/assemble.mjs'; assembleCode('${gaios}/dist');`,
