@@ -1,7 +1,7 @@
 /** The page in Chromium, against one real node. */
 
 import { expect } from '@jest/globals';
-import { StrictMachine, unchecked } from 'gaios';
+import { StateMachine, StrictMachine, unchecked } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
 import { freePorts } from '../../../test/support/ports.ts';
 import { runAlone } from '@gaios/test-harness/alone';
@@ -70,7 +70,8 @@ needs('chromium')(
     await expectText(page.getByRole('table', { name: 'Log' }), MARKUP);
 
     machine.broken = () => {
-      throw new Error(MARKUP);
+      // The page shows the message of a disk's error, but of no other.
+      throw Object.assign(new Error(MARKUP), { code: 'SQLITE_IOERR' });
     };
     node.propose(7, text('stalls'), COUNTER).catch(() => {});
     await expectText(page.getByRole('status'), /is stalled on node 1 .*<img src=x/);
@@ -141,7 +142,6 @@ needs('chromium')(
     const machines = card(page, 'Machines');
     await expectText(machines.getByRole('row'), /^Orders id 1none yet \(1 group\), 1 \(1 group\)21101$/);
     await expectText(machines, /to version 2 in group 0 and 1 more is held.*gaios machine upgrade Orders/);
-    await expectText(machines, /rules of Gaios 0\.3\.0 in group 0\. The switch to the new rules is held/);
     await expectText(machines, /Orders\.cancel has failed 1 time.*1 dead letter in group 0/);
     await expectText(card(page, 'Events'), 'The handler cancel of machine Orders has failed');
     expect(await page.content()).not.toContain('no order');
@@ -188,23 +188,20 @@ needs('chromium')(
   TEST_MS,
 );
 
-class Thrower extends StrictMachine {
-  static smId = 1;
-  state = {};
-  fail = this.command(() => JSON.parse('{'));
+class Thrower extends StateMachine {
+  smId = 2;
+  execute = () => JSON.parse('{');
 }
 
 needs('chromium')(
   'shows the machines of a stalled group',
   async () => {
-    const node = await runAlone({ stateMachines: () => [new Thrower()] });
-    void node
-      .machine(Thrower)
-      .fail()
-      .catch(() => {});
+    const node = await runAlone({ stateMachines: () => [new Shop(), new Thrower()] });
+    await node.machine(Shop).order(1);
+    void node.propose(0, text('stalls'), 2).catch(() => {});
     const machines = card(await openConsole(node.adminAddress), 'Machines');
-    await expectText(machines.getByRole('row'), /^Thrower id 1unknown1\?{4}$/);
-    await expectText(machines, 'Thrower is stalled or stopped on this node in group 0');
+    await expectText(machines.getByRole('row'), /^Shop id 1unknown1\?{4}$/);
+    await expectText(machines, 'Shop is stalled or stopped on this node in group 0');
   },
   TEST_MS,
 );

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { nodeFiles } from '@gaios/checkpoint';
+import { dataFiles } from '@gaios/checkpoint/internal';
 import { Node } from '../../../node/src/index.ts';
 import { LearnServer } from '../../../core/src/learner/learn-server.ts';
 import { MapMachine, ReplicatedMap } from '../../../recipes/src/index.ts';
@@ -110,9 +110,9 @@ test('survivors with different groups go on together, and the lost voters are sh
   expect((await repair('--restart')).code).toBe(2);
   expect((await admin('repair', 'online', '--plan-hash', hash)).err).toContain('Add --as production');
 
-  const open = nodeFiles.open.bind(nodeFiles);
+  const open = dataFiles.open.bind(dataFiles);
   const full = jest
-    .spyOn(nodeFiles, 'open')
+    .spyOn(dataFiles, 'open')
     .mockImplementation((path, ...more) =>
       path === pending(5) ? Promise.reject(new Error('no room')) : open(path, ...more),
     );
