@@ -56,12 +56,20 @@ describe.each([
   ['a single node', 1],
   ['the third of three nodes', 3],
 ])('%s', (_, voters) => {
+  test('tells a caller why a load that does not wait has failed', async () => {
+    const bank = await paid(Hashed, { voters });
+    await bank.restart(voters, DoesNotWait);
+    expect(await getsReady(bank, voters)).toBe(false);
+    const read = bank.cluster.complete(bank.cluster.node(voters).readBarrier(0));
+    await expect(read).rejects.toThrow('still reading');
+  });
+
   test.each([
     [Misreads, 'another stateHash after it has loaded the snapshot'],
     [Miswrites, 'another stateHash after it has loaded the snapshot'],
     [Adds, 'another stateHash after it has loaded the snapshot'],
     [Fails, 'cannot load'],
-    [DoesNotWait, 'still reading'],
+    [DoesNotWait, 'cannot load'],
   ])('never serves with %p, and the previous code finds everything', async (Class, why) => {
     // A checkpoint is due at the start.
     const bank = await paid(Hashed, { voters });
