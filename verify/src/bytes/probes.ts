@@ -33,13 +33,15 @@ class Echo extends StateMachine<string> {
 
 /** A command is executed and its answer is lost. Its repeat arrives after `forget` has made the group forget its session. */
 const repeatAfter = (
-  holdUpgrades: boolean,
+  isLearnerDown: boolean,
   forget: (cluster: TestCluster) => Promise<void>,
 ): Promise<void> => {
   const sum = new Sum();
-  const options = { voters: 1, stateMachines: () => [sum], clients: { expose: [1] }, node: { holdUpgrades } };
+  const stateMachines = (_: number, nodeId: number): Sum[] => [nodeId === 1 ? sum : new Sum()];
+  const options = { voters: 1, learners: isLearnerDown ? 1 : 0, stateMachines, clients: { expose: [1] } };
   return onCluster(options, async (cluster) => {
-    const handle = (await cluster.connect()).stateMachine(1);
+    if (isLearnerDown) cluster.crash(2);
+    const handle = (await cluster.connect({ via: [1] })).stateMachine(1);
     await cluster.complete(handle.propose(NOTHING));
     const end = handle.propose(ONE, { timeoutMs: 7_200_000 }).catch(({ code, outcome }) => [code, outcome]);
     await cluster.until('the command is executed', () => sum.sum === 1);
@@ -52,7 +54,7 @@ const repeatAfter = (
   });
 };
 
-/** Under the rule of Gaios 0.7.0, other clients displace a session, and its hour passes. */
+/** A member is down, so the group has no table of sessions yet. Other clients displace a session, and its hour passes. */
 const forgottenSession = (): Promise<void> =>
   repeatAfter(true, async (cluster) => {
     await silenceClients(cluster);
