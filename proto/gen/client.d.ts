@@ -695,6 +695,15 @@ export namespace gaios {
                 /** Request mayLeave. */
                 mayLeave: boolean;
 
+                /** Request hasPlace. */
+                hasPlace: boolean;
+
+                /** Request slot. */
+                slot: number;
+
+                /** Request epoch. */
+                epoch: number;
+
                 /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @param message Request message or plain object to encode
@@ -794,6 +803,15 @@ export namespace gaios {
                     /** Request mayLeave */
                     mayLeave?: boolean;
 
+                    /** Request hasPlace */
+                    hasPlace?: boolean;
+
+                    /** Request slot */
+                    slot?: number;
+
+                    /** Request epoch */
+                    epoch?: number;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -844,7 +862,10 @@ export namespace gaios {
                     ROUTE = 12,
 
                     /** VERSIONED_COMMAND value */
-                    VERSIONED_COMMAND = 13
+                    VERSIONED_COMMAND = 13,
+
+                    /** LOCATE value */
+                    LOCATE = 14
                 }
             }
 
@@ -1022,7 +1043,10 @@ export namespace gaios {
                     UNDECODABLE = 7,
 
                     /** FAILED value */
-                    FAILED = 8
+                    FAILED = 8,
+
+                    /** MOVED value */
+                    MOVED = 9
                 }
             }
 

@@ -1671,6 +1671,9 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} [staleMs] Request staleMs
                  * @property {boolean} [mayCancel] Request mayCancel
                  * @property {boolean} [mayLeave] Request mayLeave
+                 * @property {boolean} [hasPlace] Request hasPlace
+                 * @property {number} [slot] Request slot
+                 * @property {number} [epoch] Request epoch
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1903,6 +1906,30 @@ export const gaios = $root.gaios = (() => {
                 Request.prototype.mayLeave = false;
 
                 /**
+                 * Request hasPlace.
+                 * @member {boolean} hasPlace
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.hasPlace = false;
+
+                /**
+                 * Request slot.
+                 * @member {number} slot
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.slot = 0;
+
+                /**
+                 * Request epoch.
+                 * @member {number} epoch
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.epoch = 0;
+
+                /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Request
@@ -1968,6 +1995,12 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 24, wireType 0 =*/192).bool(message.mayCancel);
                     if (message.mayLeave != null && $Object.hasOwnProperty.call(message, "mayLeave") && message.mayLeave !== false)
                         writer.uint32(/* id 25, wireType 0 =*/200).bool(message.mayLeave);
+                    if (message.hasPlace != null && $Object.hasOwnProperty.call(message, "hasPlace") && message.hasPlace !== false)
+                        writer.uint32(/* id 26, wireType 0 =*/208).bool(message.hasPlace);
+                    if (message.slot != null && $Object.hasOwnProperty.call(message, "slot") && message.slot !== 0)
+                        writer.uint32(/* id 27, wireType 0 =*/216).uint32(message.slot);
+                    if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
+                        writer.uint32(/* id 28, wireType 1 =*/225).double(message.epoch);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2237,6 +2270,33 @@ export const gaios = $root.gaios = (() => {
                                     delete message.mayLeave;
                                 continue;
                             }
+                        case 26: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.hasPlace = value;
+                                else
+                                    delete message.hasPlace;
+                                continue;
+                            }
+                        case 27: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.slot = value;
+                                else
+                                    delete message.slot;
+                                continue;
+                            }
+                        case 28: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.epoch = value;
+                                else
+                                    delete message.epoch;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -2272,6 +2332,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} LIVE=11 LIVE value
                  * @property {number} ROUTE=12 ROUTE value
                  * @property {number} VERSIONED_COMMAND=13 VERSIONED_COMMAND value
+                 * @property {number} LOCATE=14 LOCATE value
                  */
                 Request.Kind = (function() {
                     const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -2289,6 +2350,7 @@ export const gaios = $root.gaios = (() => {
                     values[valuesById[11] = "LIVE"] = 11;
                     values[valuesById[12] = "ROUTE"] = 12;
                     values[valuesById[13] = "VERSIONED_COMMAND"] = 13;
+                    values[valuesById[14] = "LOCATE"] = 14;
                     return values;
                 })();
 
@@ -2746,6 +2808,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} EXPIRED=6 EXPIRED value
                  * @property {number} UNDECODABLE=7 UNDECODABLE value
                  * @property {number} FAILED=8 FAILED value
+                 * @property {number} MOVED=9 MOVED value
                  */
                 Answer.Status = (function() {
                     const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -2758,6 +2821,7 @@ export const gaios = $root.gaios = (() => {
                     values[valuesById[6] = "EXPIRED"] = 6;
                     values[valuesById[7] = "UNDECODABLE"] = 7;
                     values[valuesById[8] = "FAILED"] = 8;
+                    values[valuesById[9] = "MOVED"] = 9;
                     return values;
                 })();
 

@@ -29,7 +29,9 @@ export const API_PAGES = [
               'constructor openStore closeStore applyBatch readPosition copyStore isImmutable store',
             ),
           },
-          ...words('Slices SMCtx SmId StateMachineHandle'),
+          ...words(
+            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey SlotPage SlotPlace SlotLocation',
+          ),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],
       },
@@ -189,7 +191,7 @@ ${NOTE}`,
         heading: 'Members and groups',
         nodeMembers:
           words(`showMembership planMembership addMember addLearner promote demote removeMember leave changeMember
-          changeAddress changeMembership takeBack changeAllGroups createGroup destroyGroup showGroups`),
+          changeAddress changeMembership takeBack changeAllGroups createGroup destroyGroup showGroups locateSlot moveSlot`),
         from: 'gaios',
         names: words('ChangeOptions NewGroup'),
       },

@@ -19,6 +19,7 @@ export type {
   Rejection,
   RejectionErrorOf,
   StateMachineHandle,
+  StateMachineHandleOptions,
   StrictClass,
   ThrowingHandle,
   Timing,

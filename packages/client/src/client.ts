@@ -2,7 +2,13 @@
 
 import { Handles } from '@gaios/machine/caller';
 import type { AnyMachine, CleanUp, Handle, HandleOptions, HandleOptionsOf } from '@gaios/machine/caller';
-import type { MachineClass, StateMachineHandle, StrictClass, Timing } from '@gaios/machine/caller';
+import type {
+  MachineClass,
+  StateMachineHandle,
+  StateMachineHandleOptions,
+  StrictClass,
+  Timing,
+} from '@gaios/machine/caller';
 import type {
   AllGroupsHandle,
   AllGroupsOptionsOf,
@@ -74,7 +80,7 @@ export interface Client {
    */
   stateMachine<R = unknown, Q = unknown, A = unknown>(
     smId: TypedSmId<R, never, Q, A>,
-    options?: HandleOptions,
+    options?: StateMachineHandleOptions,
   ): StateMachineHandle<R, Q, A>;
   /**
    * Registers a function that `close` calls first and waits for. Calls still work meanwhile, so the function can release

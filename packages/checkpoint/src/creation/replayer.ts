@@ -19,6 +19,9 @@ export interface ReplayOperation {
   readonly clusterVersion?: number;
   readonly smId: number;
   readonly value: Uint8Array;
+  /** As in `ExecuteContext`. */
+  readonly slot?: number | undefined;
+  readonly move?: 'import' | 'drop' | undefined;
 }
 
 /** Sizes the batches of one state machine by the time that they take. */
