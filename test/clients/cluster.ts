@@ -53,7 +53,7 @@ export class Cluster {
       nodes: [...this.endpoints].map(([id, { peers }]) => ({ nodeId: id, address: peers.address })),
       listenAddress: `127.0.0.1:${peerPort}`,
       dataDir: join(this.#folder, String(nodeId)),
-      clients: { address: `127.0.0.1:${clientPort}`, advertise: clients.address },
+      clients: { address: `127.0.0.1:${clientPort}`, advertise: clients.address, allowAnonymous: true },
       // All have one clock. So a holder counts on nearly the whole time to live, and a wrong count shows.
       tuning: { maxClockSkewMs: 100 },
     };

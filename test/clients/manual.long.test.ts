@@ -81,8 +81,8 @@ test(
     const [peer, clients] = [await freePort(), await freePort()];
     const flags = `--node-id 1 --nodes 1=127.0.0.1:${peer} --data-dir notes --clients-address 127.0.0.1:${clients}`;
     const serve = `ISSUER=${issuer} node node_modules/gaios/dist/bin.js serve server.mjs ${flags}`;
-    // Beyond loopback, `authenticate` takes the place of a token.
-    await project.run(`${serve} --clients-address 0.0.0.0:${clients} --check`);
+    // `authenticate` takes the place of a token.
+    await project.run(`${serve} --clients-address 0.0.0.0:${clients} --encrypted-network --check`);
     const server = project.start(serve);
     await server.prints(/leader/);
     const call = async (token, path, body = '') => {

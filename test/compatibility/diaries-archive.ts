@@ -54,8 +54,8 @@ export const writeStaging = async (checkout: string, project: string) => {
   await service.kill();
   rmSync(join(project, 'node'), { recursive: true });
   const dev = await startCopy(checkout, project, '--from-backup', join(project, 'backup'));
-  await callAt(dev.address, DIARY, 'add', [{ line: 'staged' }]);
-  const staged = await callAt(dev.address, DIARY, 'tables');
+  await dev.diary('add', [{ line: 'staged' }]);
+  const staged = await dev.diary('tables');
   equal(await dev.signal('SIGTERM'), 0);
   return { kind: 'staging', tables, staged };
 };

@@ -47,7 +47,7 @@ export const expectImportContinued = async (project, service) => {
 export const expectCopy = async (project, { staged }) => {
   const dev = await startCopy(thisCheckout, project);
   try {
-    expect(await callAt(dev.address, DIARY, 'tables')).toEqual(staged);
+    expect(await dev.diary('tables')).toEqual(staged);
   } finally {
     await dev.signal('SIGTERM');
   }

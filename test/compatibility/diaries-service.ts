@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ServerProcess } from '@gaios/test-harness/server-process';
+import { devAuthorization, ServerProcess } from '@gaios/test-harness/server-process';
 import { freeDevPort, freePorts } from '../support/ports.ts';
 import { SECRET } from './ledgers-service.ts';
 import { alone, EAGER_CLEANING, gaios, Service } from './processes.ts';
@@ -28,8 +28,8 @@ export const buildEdition = async (
 };
 
 /** Resolves with the result, or with the code of the error. */
-export const callAt = async (address: string, smId: number, name: string, argument?: unknown) => {
-  const request = { method: 'POST', body: JSON.stringify(argument) };
+export const callAt = async (address: string, smId: number, name: string, argument?: unknown, headers = {}) => {
+  const request = { method: 'POST', headers, body: JSON.stringify(argument) };
   const response = await fetch(`http://${address}/machines/${smId}/${name}?timeoutMs=60000`, request);
   const { result, error } = await response.json();
   return error?.code ?? result;
@@ -76,5 +76,8 @@ export const startCopy = async (checkout: string, project: string, ...flags: str
   ];
   const dev = new ServerProcess([process.execPath, ...command, '--data-dir', join(project, 'copy')]);
   await dev.prints('GAIOS_SECRET_FILE');
-  return Object.assign(dev, { address: /ws:..(\S+)/.exec(dev.out)![1] });
+  const address = /ws:..(\S+)/.exec(dev.out)![1];
+  return Object.assign(dev, {
+    diary: (name: string, argument?: unknown) => callAt(address, DIARY, name, argument, devAuthorization(dev)),
+  });
 };

@@ -9,7 +9,7 @@
  */
 import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { folderListOf } from './folder-list.mjs';
@@ -81,6 +81,9 @@ const sqliteList = new SqliteList({ directory: join(options.dataDir, 'machines')
 const ledgers = hasLedgers ? await import('./ledgers.mjs') : undefined;
 const wallets = walletCode ? (await import('./wallets.mjs')).walletsOf(walletCode) : undefined;
 if (wallets) options.clients.authenticate = wallets.authenticate;
+// The releases before 0.12.0 need no such option, and refuse it.
+else if (options.clients && resolve(checkout) === resolve(import.meta.dirname, '../..'))
+  options.clients.allowAnonymous = true;
 const more = () => [
   ...(ledgers?.machinesIn(join(options.dataDir, 'ledgers')) ?? []),
   ...(wallets?.machinesIn(join(options.dataDir, 'wallets')) ?? []),

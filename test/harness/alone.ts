@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Node, type NodeOptions } from 'gaios';
+import { Node, type ClientsOptions, type NodeOptions } from 'gaios';
 import { freePort } from '../support/ports.ts';
 
 const closers: (() => Promise<void> | void)[] = [];
@@ -17,7 +17,13 @@ export const closeAll = async (): Promise<void> => {
   for (const close of closers.splice(0).toReversed()) await close();
 };
 
-/** Resolves when the node leads and serves group 0. */
+const opened = (clients: ClientsOptions): ClientsOptions => {
+  const { token, authenticate, tls = {} } = clients;
+  const isGuarded = (token ?? authenticate) !== undefined || 'ca' in tls || 'caFile' in tls;
+  return isGuarded ? clients : { allowAnonymous: true, ...clients };
+};
+
+/** Resolves when the node leads and serves group 0. A client port without credentials gets `allowAnonymous`. */
 export const runAlone = async (more: Partial<NodeOptions> = {}): Promise<Node> => {
   const dataDir = mkdtempSync(join(tmpdir(), 'gaios-admin-'));
   closesLater(() => rmSync(dataDir, { recursive: true, force: true }));
@@ -25,7 +31,7 @@ export const runAlone = async (more: Partial<NodeOptions> = {}): Promise<Node> =
   const adminAddress = '127.0.0.1:0';
   // With `bootstrap`, it may grow without a restart.
   const options = { nodeId: 1, nodes, dataDir, synchronous: 'off', adminAddress, bootstrap: true } as const;
-  const node = await Node.run({ ...options, ...more });
+  const node = await Node.run({ ...options, ...more, ...(more.clients && { clients: opened(more.clients) }) });
   closesLater(() => node.close());
   await node.waitFor({ groupIdx: 0, leader: 1 });
   await node.readBarrier(0);

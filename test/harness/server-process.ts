@@ -2,6 +2,7 @@
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { until } from './sockets.ts';
 
@@ -9,6 +10,12 @@ export const GAIOS = [
   process.execPath,
   fileURLToPath(new URL('../../packages/cli/dist/main.js', import.meta.url)),
 ];
+
+/** The header with the token that `gaios dev` has named in its output. */
+export const devAuthorization = ({ out }: ServerProcess): Record<string, string> => {
+  const [, file] = /GAIOS_CLIENTS_TOKEN_FILE='(.*)'/.exec(out) ?? [];
+  return file === undefined ? {} : { authorization: `Bearer ${readFileSync(file, 'utf8').trim()}` };
+};
 
 export class ServerProcess {
   static readonly #all: ServerProcess[] = [];

@@ -25,6 +25,7 @@ export const containerOf = async (building: string, context: Project): Promise<C
   return (await images()).container(tag, {
     ...Object.fromEntries([...line.matchAll(/-e (\w+)=(\S+)/g)].map((match) => match.slice(1))),
     GAIOS_CLIENTS_ADDRESS: clients,
+    GAIOS_CLIENTS_ALLOW_ANONYMOUS: 'true',
     GAIOS_CLIENTS: clients,
   });
 };

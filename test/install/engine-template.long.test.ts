@@ -66,6 +66,7 @@ test(
   async () => {
     const [script] = /^node_modules\/.bin\/gaios serve[^`]*/m.exec(read('README.md'));
     const start = (nodeId) => project.start(moved(script.replaceAll('$N', nodeId)));
+    await project.run('node_modules/.bin/tsx src/token.ts');
     const nodes = [1, 2, 3].map(start);
     await Promise.all(nodes.map((node) => node.prints(/node runs/)));
     await expectGreeting(1);
@@ -80,11 +81,12 @@ test(
 test(
   'the server that its Dockerfile builds has all groups, and serves the data of `npm start`',
   async () => {
+    await project.run('node_modules/.bin/tsx src/token.ts');
     const dockerfile = read('Dockerfile');
     await project.run(/^RUN (\S*gaios build .*)$/m.exec(dockerfile)[1]);
     const built = `${/GAIOS_GROUP_COUNT=\d+/.exec(dockerfile)[0]} node_modules/.bin/gaios \
       ${JSON.parse(/^CMD (.*)$/m.exec(dockerfile)[1]).join(' ')} \
-      --node-id 1 --nodes 1=127.0.0.1:7101 --clients-address 127.0.0.1:7301 --data-dir .gaios-start`;
+      --node-id 1 --nodes 1=127.0.0.1:7101 --clients-address 127.0.0.1:7301 --clients-token-file .gaios-token --data-dir .gaios-start`;
     for (const [at, command] of [moved(built), 'npm start', moved(built)].entries()) {
       const node = project.start(command);
       expect(await node.prints(/node runs.*\n/)).toContain('"groups":4');

@@ -26,7 +26,7 @@ export const followGuide = async (project: Project): Promise<void> => {
   const blocks = codeBlocks(GUIDE, 'sh').map(movePorts);
   expect(blocks).toHaveLength(11);
   const [, dev, client, page, test, secret, script, firstCall, check, beforeRestart, lastCall] = blocks;
-  const [variables] = firstCall.split('\n');
+  const variables = firstCall.match(/^export .*/gm)!.join('\n');
   /** Runs a block, and expects the balances that its comment shows. */
   const call = async (block: string): Promise<string> => {
     const printed = await project.run(block);

@@ -61,7 +61,9 @@ needs('chromium')(
   'its page shows what the client, an import and its buttons do',
   async () => {
     const flags = `--development --node-id 1 --nodes 1=127.0.0.1:7101 --data-dir data \
-    --clients-address 127.0.0.1:7301 --clients-origins http://127.0.0.1:7600`;
+    --clients-address 127.0.0.1:7301 --clients-token-file token --clients-origins http://127.0.0.1:7600`;
+    const token = 'ab12'.repeat(16);
+    project.write('token', token);
     await project.start(moved(`npm start -- ${flags} 2>&1`)).prints(/master|leader|started/);
     await project.start('npm run page').prints(/The page is at/);
     const browser = await launchBrowser();
@@ -69,10 +71,10 @@ needs('chromium')(
       const page = await browser.newPage();
       page.setDefaultTimeout(90_000);
       const row = (hasText) => page.getByRole('listitem').filter({ hasText });
-      await page.goto(moved('http://127.0.0.1:7600/'));
-      await project.run('npm run client');
+      await page.goto(`${moved('http://127.0.0.1:7600/')}#${token}`);
+      await project.run(`GAIOS_TOKEN=${token} npm run client`);
       await row('2 × Green tea: paid').waitFor();
-      await project.run(moved(/^npx (gaios import .*)/m.exec(read('README.md'))[1]));
+      await project.run(`GAIOS_TOKEN=${token} ${moved(/^npx (gaios import .*)/m.exec(read('README.md'))[1])}`);
       await row('Mug, blue at 9.00: 25 left').getByRole('button').click();
       await row('1 × Mug, blue: paid').getByRole('button').click();
       await row('1 × Mug, blue: shipped').waitFor();

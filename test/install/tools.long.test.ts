@@ -45,7 +45,7 @@ test.each([
     project.within('parts');
     for (const [name, text] of Object.entries(typeScriptServer)) project.write(name, text);
     const flags =
-      '--data-dir served --node-id 1 --nodes 1=127.0.0.1:7101 --admin-address 127.0.0.1:0 --clients-address 127.0.0.1:0';
+      '--data-dir served --node-id 1 --nodes 1=127.0.0.1:7101 --admin-address 127.0.0.1:0 --clients-address 127.0.0.1:0 --clients-allow-anonymous';
     expect(await project.run(`${manager} gaios serve server.ts ${moved(flags)}`)).toContain(
       'the answer is 3 on a Thread',
     );

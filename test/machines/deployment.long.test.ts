@@ -41,6 +41,7 @@ test('a change with a version fails no call', async () => {
       GAIOS_DATA_DIR: join(folder, `${id}`),
       GAIOS_ADMIN_ADDRESS: places[id].admin,
       GAIOS_CLIENTS_ADDRESS: places[id].clients,
+      GAIOS_CLIENTS_ALLOW_ANONYMOUS: 'true',
     });
   };
   const get = (id, path) => fetch(`http://${places[id].admin}${path}`).catch(() => undefined);

@@ -25,7 +25,7 @@ afterAll(async () => {
 
 test('cursors and sessions of the old gid are refused, pending effects keep their ids, and no id comes again', async () => {
   const [old, backup, out, mailbox] = ['old', 'backup', 'out', 'mailbox'].map((name) => join(scratch, name));
-  const clients = { address: `127.0.0.1:${await freePorts(1)}` };
+  const clients = { address: `127.0.0.1:${await freePorts(1)}`, allowAnonymous: true };
   const first = await startMachines(thisCheckout, { ...alone(old), clients });
   client = await connect(`ws://${clients.address}`, { timeoutMs: 180_000 });
   const handles = REMINDERS.map((smId) => client.machine(smId));

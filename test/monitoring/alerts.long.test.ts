@@ -62,7 +62,7 @@ const start = async (nodeId) => {
     synchronous: 'off',
     timeoutMs: 60_000,
     adminAddress: places[nodeId].admin,
-    clients: { address: places[nodeId].clients, ...(nodeId === 1 && { tls }) },
+    clients: { address: places[nodeId].clients, allowAnonymous: true, ...(nodeId === 1 && { tls }) },
     tuning: { clientConnectionsMax: 1, compareIntervalMs: 0 },
   });
   nodes.set(nodeId, node);

@@ -11,6 +11,8 @@ const node = await Node.run({
   groupCount: 2,
   stateMachines: () => [new Counter(), new LockMachine()],
   clients: { address: '0.0.0.0:7300', token: TOKEN },
+  // The network exists only in the namespaces of this test.
+  encryptedNetwork: true,
   logger: {
     log: (_level, message, facts) => process.send({ message, facts: JSON.stringify(facts) }, () => {}),
   },

@@ -9,6 +9,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { TOKEN } from '../harness/token.ts';
 
 export const NODE_IDS = [1, 2, 3];
 const PORTS = ['peer', 'admin', 'client'] as const;
@@ -27,7 +28,8 @@ export class Cluster {
   constructor(folder: string, ports: readonly number[], options: NodeJS.ProcessEnv = {}) {
     this.#folder = folder;
     this.#ports = ports;
-    this.#env = { ...options, GAIOS_SECRET_FILE: join(folder, 'secret') };
+    this.#env = { ...options, GAIOS_SECRET_FILE: join(folder, 'secret'), GAIOS_CLIENTS_TOKEN_FILE: join(folder, 'token') };
+    writeFileSync(join(folder, 'token'), TOKEN, { mode: 0o600 });
     writeFileSync(join(folder, 'secret'), randomBytes(16).toString('hex'), { mode: 0o600 });
     writeFileSync(
       join(folder, 'server.mjs'),

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { connect } from '@gaios/client';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
+import { TOKEN } from '../harness/token.ts';
 import { Cluster, NODE_IDS, PORT_COUNT } from './cluster.ts';
 import { observe, type Observed } from './observe.ts';
 import { BATCH, shops, type Edition, type Shop } from './shops.ts';
@@ -29,7 +30,7 @@ const withHandle = async (
   records: number,
   use?: (handle: Handle) => Promise<void>,
 ): Promise<void> => {
-  const client = await connect(NODE_IDS.map((nodeId) => cluster.address('client', nodeId)));
+  const client = await connect(NODE_IDS.map((nodeId) => cluster.address('client', nodeId)), { token: TOKEN });
   try {
     const handle = client.machine(1) as unknown as Handle;
     await use?.(handle);

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { connect, type Client } from '@gaios/client';
 import { runWrites, type LoadOptions } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
+import { TOKEN } from '../harness/token.ts';
 import { StrictCounter } from '../machine/strict-counter.ts';
 
 const VALUE = new Uint8Array(randomBytes(100));
@@ -12,7 +13,7 @@ let client: Client;
 
 serveChild({
   start: async ({ address }: { address: string }) => {
-    client = await connect(address, { timeoutMs: 60_000 });
+    client = await connect(address, { token: TOKEN, timeoutMs: 60_000 });
   },
   load: (options: LoadOptions) => {
     const counter = client.machine(StrictCounter);

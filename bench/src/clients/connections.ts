@@ -3,6 +3,7 @@
 import { connect } from '@gaios/client';
 import { Locks, ReplicatedMap } from '@gaios/recipes/client';
 import { EtcdClient } from '../peers/etcd-client.ts';
+import { TOKEN } from '../harness/token.ts';
 
 export interface Connection {
   /** Resolves with a number that each write raises by one. */
@@ -19,7 +20,7 @@ export interface Connection {
 const TTL_SECONDS = 3_600;
 
 const toGaios = async (address: string): Promise<Connection> => {
-  const client = await connect(address, { timeoutMs: 60_000 });
+  const client = await connect(address, { token: TOKEN, timeoutMs: 60_000 });
   const [map, locks] = [new ReplicatedMap(client), new Locks(client)];
   return {
     set: (key, value) => map.set(key, value),

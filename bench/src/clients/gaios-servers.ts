@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { connect } from '@gaios/client';
 import { commandOf, flagsOf, type Build } from '../harness/builds.ts';
 import { freePorts } from '../harness/work-dir.ts';
+import { TOKEN } from '../harness/token.ts';
 import { oneZone, type FromAfar } from '../peers/relay.ts';
 import { Servers } from '../peers/servers.ts';
 
@@ -15,7 +16,7 @@ const NODE_IDS = [1, 2, 3];
 const addressOf = (port: number): string => `127.0.0.1:${port}`;
 
 const answers = async (address: string): Promise<boolean> => {
-  await (await connect(address, { timeoutMs: 1_000 })).close();
+  await (await connect(address, { token: TOKEN, timeoutMs: 1_000 })).close();
   return true;
 };
 
@@ -49,6 +50,8 @@ export const startGaiosServers = async (
   const addresses = clientPorts.map(addressOf);
   const secretFile = join(servers.folder, 'secret');
   writeFileSync(secretFile, randomBytes(16).toString('hex'), { mode: 0o600 });
+  const tokenFile = join(servers.folder, 'token');
+  writeFileSync(tokenFile, TOKEN, { mode: 0o600 });
   for (const [at, nodeId] of NODE_IDS.entries()) {
     const options = {
       'node-id': nodeId,
@@ -57,6 +60,7 @@ export const startGaiosServers = async (
       'data-dir': join(servers.folder, String(nodeId)),
       'secret-file': secretFile,
       'clients-address': addresses[at],
+      'clients-token-file': tokenFile,
       ...(clientsNear !== undefined &&
         at !== clientsNear && { 'clients-advertise': addressOf(await fromAfar(clientPorts[at]!)) }),
       ...flags,

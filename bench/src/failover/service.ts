@@ -4,6 +4,7 @@ import { connect, type Client } from '@gaios/client';
 import { Cluster, NODE_IDS, PORT_COUNT } from '../capacity/cluster.ts';
 import { BATCH, shops } from '../capacity/shops.ts';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
+import { TOKEN } from '../harness/token.ts';
 
 type Shop = Record<'fill' | 'pay', (id: number) => Promise<unknown>>;
 
@@ -25,7 +26,7 @@ export const printHead = (...titles: readonly string[]): void => {
 };
 
 export const connectTo = async (cluster: Cluster): Promise<{ client: Client; shop: Shop }> => {
-  const client = await connect(cluster.address('client', 1));
+  const client = await connect(cluster.address('client', 1), { token: TOKEN });
   return { client, shop: client.machine(1) as unknown as Shop };
 };
 

@@ -5,6 +5,7 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { AUTHORIZATION } from '../harness/token.ts';
 
 export interface HttpAnswer {
   readonly status: number;
@@ -44,7 +45,7 @@ export class HttpConnection {
 
   /** `json` consists of ASCII. Resolves with the body of the answer, and rejects unless its status is 200. */
   async post(path: string, json: string): Promise<string> {
-    const { status, body } = await this.request(path, json);
+    const { status, body } = await this.request(path, json, AUTHORIZATION);
     if (status !== 200) throw new Error(`the answer is ${status} ${body}`);
     return body;
   }

@@ -2,6 +2,7 @@
 
 import { StrictMachine, unchecked } from 'gaios';
 import { serveNode } from '../cluster/serve-node.ts';
+import { TOKEN } from '../harness/token.ts';
 
 class Counters extends StrictMachine {
   static readonly smId = 2;
@@ -18,6 +19,6 @@ class Counters extends StrictMachine {
 serveNode({
   options: ({ port }) => ({
     stateMachines: () => [new Counters()],
-    clients: { address: `127.0.0.1:${port}` },
+    clients: { address: `127.0.0.1:${port}`, token: TOKEN },
   }),
 });

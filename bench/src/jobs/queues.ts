@@ -3,6 +3,7 @@
 import { connect } from '@gaios/client';
 import { Queue } from '@gaios/recipes/client';
 import { requireFrom } from '../harness/programs.ts';
+import { TOKEN } from '../harness/token.ts';
 
 export type Target =
   | { readonly system: 'Gaios'; readonly address: string }
@@ -48,7 +49,7 @@ const work = async (queue: Worker, handle: (body: string) => void): Promise<void
 
 const toGaios = async (address: string): Promise<JobQueue> => {
   const open = async (): Promise<Queue<string>> =>
-    new Queue(await connect(address, { timeoutMs: 60_000 }), NAME);
+    new Queue(await connect(address, { token: TOKEN, timeoutMs: 60_000 }), NAME);
   const queue = await open();
   return {
     add: (body) => queue.add(body),

@@ -5,6 +5,7 @@ import { connect, type Handle } from '@gaios/client';
 import { Histogram } from '../harness/histogram.ts';
 import { runLoad, type LoadOptions } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
+import { TOKEN } from '../harness/token.ts';
 import type { MemoryAccounts } from './live-machines.ts';
 
 export type Store = 'memory' | 'sqlite';
@@ -49,7 +50,7 @@ const watchNextAccount = async (handle: Handle<MemoryAccounts>): Promise<void> =
 serveChild({
   start: async ({ address, store }: { address: string; store: Store }) => {
     const smId = store === 'memory' ? 1 : 2;
-    open = async () => (await connect(address, { timeoutMs: 60_000 })).machine<typeof MemoryAccounts>(smId);
+    open = async () => (await connect(address, { token: TOKEN, timeoutMs: 60_000 })).machine<typeof MemoryAccounts>(smId);
     accounts = await open();
     await accounts.add(0);
   },

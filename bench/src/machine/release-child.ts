@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { serveNode } from '../cluster/serve-node.ts';
 import { runWrites, type LoadOptions } from '../harness/load.ts';
+import { TOKEN } from '../harness/token.ts';
 import { StrictCounter } from './strict-counter.ts';
 
 const VALUE = new Uint8Array(randomBytes(100));
@@ -11,7 +12,7 @@ serveNode({
   options: ({ port }) => ({
     machines: new URL('strict-counter.js', import.meta.url),
     secret: 'the nodes of a benchmark on one machine',
-    clients: { address: `127.0.0.1:${port}` },
+    clients: { address: `127.0.0.1:${port}`, token: TOKEN },
   }),
   handlers: (running) => ({
     command: (load: LoadOptions) => {

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { isRejection, type CallError } from 'gaios';
 import { serveNode } from '../cluster/serve-node.ts';
 import { runLoad, runWrites, type Call, type LoadOptions, type LoadResult } from '../harness/load.ts';
+import { TOKEN } from '../harness/token.ts';
 import { StrictCounter } from './strict-counter.ts';
 
 const VALUE = new Uint8Array(randomBytes(100));
@@ -18,7 +19,7 @@ const ignoreFailure = (error: CallError): void => {
 serveNode({
   options: ({ port }) => ({
     stateMachines: () => [new StrictCounter()],
-    clients: { address: `127.0.0.1:${port}` },
+    clients: { address: `127.0.0.1:${port}`, token: TOKEN },
   }),
   handlers: (running) => {
     const counterOf = () => running().machine(StrictCounter);

@@ -2,6 +2,7 @@
 
 import { connect, type Client } from '@gaios/client';
 import { serveChild } from '../harness/serve-child.ts';
+import { AUTHORIZATION, TOKEN } from '../harness/token.ts';
 import { HttpConnection } from '../http/connection.ts';
 import { loadHandlers, offerBeside, type Call, type Offer, type Target } from './offer.ts';
 
@@ -22,7 +23,7 @@ let connections = 0;
 
 /** One for each client. */
 const callsOfClients = async ({ address, smId, steps }: RemoteTarget): Promise<Call[]> => {
-  clients ??= await Promise.all(Array.from({ length: CLIENTS }, () => connect(address)));
+  clients ??= await Promise.all(Array.from({ length: CLIENTS }, () => connect(address, { token: TOKEN })));
   const handles = clients.map((client) => client.machine(smId) as unknown as Handle);
   return handles.map((handle) => (timeoutMs) => handle.work(steps, { timeoutMs }));
 };
@@ -43,7 +44,7 @@ const overHttp =
     const connection = idle.pop() ?? new HttpConnection(address);
     const timer = setTimeout(() => connection.close(), timeoutMs);
     const { status } = await connection
-      .request(`/machines/${smId}/work?timeoutMs=${timeoutMs}`, `${steps}`)
+      .request(`/machines/${smId}/work?timeoutMs=${timeoutMs}`, `${steps}`, AUTHORIZATION)
       .catch(() => ({ status: 0 }));
     clearTimeout(timer);
     if (status === 0) connections--;

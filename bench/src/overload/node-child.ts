@@ -3,6 +3,7 @@
 import { serveNode } from '../cluster/serve-node.ts';
 import { loadHandlers } from './offer.ts';
 import { Spinning } from './on-thread.ts';
+import { TOKEN } from '../harness/token.ts';
 
 class OnMainThread extends Spinning {
   override readonly smId = 3;
@@ -14,7 +15,7 @@ serveNode({
     machines: new URL('machines.js', import.meta.url),
     stateMachines: () => [new OnMainThread()],
     threads: { module: new URL('on-thread.js', import.meta.url), count: 1 },
-    clients: { address: `127.0.0.1:${port}` },
+    clients: { address: `127.0.0.1:${port}`, token: TOKEN },
   }),
   handlers: (running) =>
     loadHandlers(({ smId, steps }) => {

@@ -7,6 +7,7 @@ import { startGaiosServers } from '../clients/gaios-servers.ts';
 import type { Build } from '../harness/builds.ts';
 import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
+import { TOKEN } from '../harness/token.ts';
 import type { FromAfar } from '../peers/relay.ts';
 import type { Servers } from '../peers/servers.ts';
 import { INSTALLED_COMMAND } from '../start/install.ts';
@@ -22,7 +23,7 @@ interface Staff {
 
 /** Uses the client port, because the routes would hash a password for each user. */
 const fill = async (address: string, users: number): Promise<void> => {
-  const client = await connect(address, { timeoutMs: 60_000 });
+  const client = await connect(address, { token: TOKEN, timeoutMs: 60_000 });
   const shop = client.machine(1) as unknown as Staff;
   let next = 0;
   const signUp = async (): Promise<void> => {

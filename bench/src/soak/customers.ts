@@ -6,9 +6,10 @@ import { Queue } from '@gaios/recipes/client';
 import { isRejection } from 'gaios';
 import { Activities, type Tallies } from './activities.ts';
 import { SHOP, type Shop } from './project.ts';
+import { TOKEN } from '../harness/token.ts';
 
 export const STOCK = 10 ** 15;
-const OPTIONS = { timeoutMs: 60_000 };
+const OPTIONS = { token: TOKEN, timeoutMs: 60_000 };
 /** A job that was added is lost if no worker has had it this long after the last one was added. */
 const JOBS_END_MS = 180_000;
 /** How often a customer asks whether its order can be shipped, and for how long. */

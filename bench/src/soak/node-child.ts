@@ -12,6 +12,7 @@ import { Activities } from './activities.ts';
 import { BACKUPS_KEPT, type ProcessUse } from './growth.ts';
 import { archiveIn, machinesIn, SHOP, STORE, STORE_GROUP, type Shop } from './project.ts';
 import { followTimers } from './timers.ts';
+import { TOKEN } from '../harness/token.ts';
 
 const BACKUP_EVERY_MS = 30_000;
 const MiB = 2 ** 20;
@@ -90,7 +91,7 @@ serveNode({
     stateMachines: () => [new QueueMachine()],
     machines: pathToFileURL(machinesIn(dirname(dataDir))),
     threads: { module: new URL('store.js', import.meta.url), count: 2 },
-    clients: { address: `127.0.0.1:${port}` },
+    clients: { address: `127.0.0.1:${port}`, token: TOKEN },
     adminAddress: '127.0.0.1:0',
     backups: {
       to: archiveIn(dirname(dataDir)),

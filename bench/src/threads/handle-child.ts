@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { connect, type Client } from '@gaios/client';
 import { runWrites } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
+import { TOKEN } from '../harness/token.ts';
 import { BYTE_COUNTER, StrictCounter } from './handle-server.ts';
 
 export interface HandleLoad {
@@ -31,6 +32,6 @@ const load = async ({ of, measureMs }: HandleLoad): Promise<number> => {
 };
 
 serveChild({
-  start: async (address: string) => void (client = await connect(address, { timeoutMs: 60_000 })),
+  start: async (address: string) => void (client = await connect(address, { token: TOKEN, timeoutMs: 60_000 })),
   load,
 });

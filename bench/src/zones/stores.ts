@@ -4,6 +4,7 @@ import { connect } from '@gaios/client';
 import { startGaiosServers } from '../clients/gaios-servers.ts';
 import type { Build } from '../harness/builds.ts';
 import { freePorts } from '../harness/work-dir.ts';
+import { TOKEN } from '../harness/token.ts';
 import { HttpConnection } from '../http/connection.ts';
 import { EtcdClient } from '../peers/etcd-client.ts';
 import { startEtcd } from '../peers/etcd.ts';
@@ -34,7 +35,7 @@ const overHttp = (address: string): Caller => {
 };
 
 const asClient = async (address: string): Promise<Caller> => {
-  const client = await connect(address);
+  const client = await connect(address, { token: TOKEN });
   const counter = client.machine(1) as unknown as Record<'add' | 'count', () => Promise<number>>;
   return { write: () => counter.add(), read: () => counter.count(), close: () => client.close() };
 };

@@ -54,7 +54,8 @@ import { StrictRules } from './strict/strict-rules.ts';
  * - `migrations`: functions that convert the state, by name, such as `{ 'to-cents': (old) => next }`. Each runs once, when
  *   the first release that has it takes effect.
  * - `holdUpgrade`: with `true`, this code takes effect only when an operator releases it.
- * - `unfilteredWatch`: with `true`, clients may watch all events, even though the class has feeds.
+ * - `unfilteredWatch`: with `true`, every client may watch all events. With `'withoutCaller'`, only clients without a
+ *   caller may, which is the default for a class without feeds.
  *
  * Each handler is a transaction: if it throws or rejects, nothing has changed, and only its call fails. The type
  * argument names the types of the machine's `event` and `caller`, if it has them.
@@ -87,8 +88,8 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
   >;
   /**
    * Defines a feed, which gives each watcher only some of the events. The rule is a filter function, or `{ by, key }`,
-   * or `{ by, prefix }` (docs/events.md, "Feeds"). Clients of a class with feeds cannot watch all events, unless the
-   * class has `static unfilteredWatch = true`.
+   * or `{ by, prefix }` (docs/events.md, "Feeds"). Callers get events only through feeds, and so do all clients of a
+   * class with feeds, unless the class has `static unfilteredWatch = true`.
    */
   protected readonly feed = defineFeed as unknown as DefineFeed<
     EventOf<Types>,

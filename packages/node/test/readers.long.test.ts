@@ -85,7 +85,7 @@ const start = async () => {
 
 const startProcess = async (nodeId: number, nodes: unknown) => {
   const dataDir = join(folder, `data-${nodeId}`);
-  const clients = { address: '127.0.0.1:0' };
+  const clients = { address: '127.0.0.1:0', allowAnonymous: true };
   const options = { nodeId, nodes, dataDir, clients, synchronous: 'off', secret: 'x'.repeat(32) };
   const child = fork(NODE_PROGRAM, [JSON.stringify(options)], {
     execArgv: [],

@@ -48,6 +48,7 @@ beforeEach(async () => {
     GAIOS_NODE_ID: '1',
     GAIOS_NODES: `1=127.0.0.1:${await freePort()}`,
     GAIOS_CLIENTS_ADDRESS: `127.0.0.1:${await freePort()}`,
+    GAIOS_CLIENTS_ALLOW_ANONYMOUS: 'true',
     GAIOS_ADMIN_ADDRESS: `127.0.0.1:${await freePort()}`,
     GAIOS_DATA_DIR: join(folder, 'disk', 'data'),
     GAIOS_SECRET_FILE: join(folder, 'secret'),

@@ -147,7 +147,7 @@ describe.each([InMemory, OnSqlite])('%p', (Base) => {
   test('watchers, feeds and live views follow until the end', async () => {
     const machines = start([Diary]);
     const [ann, bob] = ['ann', 'bob'].map((subject) => machines.machine(Diary, { caller: { subject } }));
-    const [all, mine, live] = [ann.watch(), ann.watch('mine'), ann.live('lines')];
+    const [all, mine, live] = [machines.machine(Diary).watch(), ann.watch('mine'), ann.live('lines')];
     expect((await live.next()).value).toEqual([]);
     const [next, own] = [live.next(), mine.next()];
     await bob.add('his');

@@ -206,9 +206,9 @@ export const clientProbes = {
 
   // The other options are invalid, too, so that nothing listens even if the address is let through.
   exposure: async (): Promise<void> => {
-    const starting = Node.run({ nodeId: -1, nodes: [], clients: { address: '0.0.0.0:7300' } });
-    const isRefused = await starting.catch((error: Error) => error.message.includes('must be on loopback'));
-    expectEqual('a port beyond loopback without a token is refused', isRefused, true);
+    const starting = Node.run({ nodeId: -1, nodes: [], clients: { address: '127.0.0.1:7300' } });
+    const isRefused = await starting.catch((error: Error) => error.message.includes('clients.token'));
+    expectEqual('a port without a token is refused', isRefused, true);
   },
 
   watchersMax: (): Promise<void> => {

@@ -82,10 +82,10 @@ export const clientBugs = {
     find: 'options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);',
     replace: 'options.ports?.clients && new ClientPort(this.runtime, options.clients ?? {}, gaiosVersion);',
   }),
-  'port-exposed': bug('clients', 'a port beyond loopback needs no token', probe('exposure'), {
+  'port-exposed': bug('clients', 'a port needs no token', probe('exposure'), {
     file: services('api/client-options'),
-    find: '!isLocalHost(parsed.host) && token === undefined',
-    replace: '!isLocalHost(parsed.host) && token === null',
+    find: 'else if (!isGuarded)',
+    replace: 'else if (!isGuarded && clients.token === null)',
   }),
   'any-token': bug('clients', 'any token is accepted', probe('token'), {
     file: services('clients/access'),

@@ -14,7 +14,7 @@ import { CALL, fingerprint, logJson, moduleOf, newFolder, write } from '@gaios/t
 import { Ledger } from '@gaios/test-harness/modules/log/ledger';
 import { SECRET } from '@gaios/test-harness/live-nodes';
 import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
-import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { devAuthorization, GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
@@ -460,7 +460,9 @@ test('`gaios dev` starts on the data of a time', async () => {
   const flags = ['--from-backup', to, '--at', times.b, '--port', `${await freeDevPort()}`];
   const dev = new ServerProcess([...GAIOS, 'dev', join(project, 'server.mjs'), ...flags]);
   await dev.prints('GAIOS_SECRET_FILE');
-  const answer = await fetch(`http://${/ws:\/\/(\S+)/.exec(dev.out)[1]}/machines/2/all`);
+  const answer = await fetch(`http://${/ws:\/\/(\S+)/.exec(dev.out)[1]}/machines/2/all`, {
+    headers: devAuthorization(dev),
+  });
   expect(await answer.json()).toMatchObject({ result: ['a', 'b'] });
   expect(await dev.signal('SIGTERM')).toBe(0);
 });

@@ -42,7 +42,7 @@ export const devNodes = async (
 
 /**
  * Makes a secret, unless the folder has it, and returns its file. The commands that change a cluster need the `secret`,
- * also on loopback. The `token` lets `gaios call` past the module's `authenticate`.
+ * also on loopback. The `token` lets `gaios call` past the module's `authenticate`, and into a copy.
  */
 export const devSecret = (folder: string, name: 'secret' | 'token' = 'secret'): string => {
   const file = join(folder, name);

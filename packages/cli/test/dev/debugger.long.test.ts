@@ -141,7 +141,7 @@ test.each(['before', 'during'])(
   'the watchdog spares a process whose debugger came %s the handler',
   async (when) => {
     const address = `127.0.0.1:${await freePort()}`;
-    const args = `serve server.mjs --node-id 1 --nodes 1=127.0.0.1:${await freePort()} --data-dir data --clients-address ${address} --handler-limit-ms 2s`;
+    const args = `serve server.mjs --node-id 1 --nodes 1=127.0.0.1:${await freePort()} --data-dir data --clients-address ${address} --clients-allow-anonymous --handler-limit-ms 2s`;
     const server = new ServerProcess(
       [GAIOS[0], '--inspect-port=0', GAIOS[1], ...args.split(' ')],
       {},

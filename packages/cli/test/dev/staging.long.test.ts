@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { freeDevPort, freePort } from '../../../../test/support/ports.ts';
 import { DevProject } from './dev-project.ts';
-import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { devAuthorization, GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 jest.setTimeout(120_000);
 
@@ -32,8 +32,8 @@ const shell = (line: string) =>
     encoding: 'utf8',
     env: { PATH: process.env['PATH'] },
   });
-const place = async (address = project.address) =>
-  (await fetch(`http://${address}/machines/1/place?groupIdx=1`, { method: 'POST' })).json();
+const place = async (address = project.address, headers = devAuthorization(project.process)) =>
+  (await fetch(`http://${address}/machines/1/place?groupIdx=1`, { method: 'POST', headers })).json();
 const stopsWithoutEffects = async (process = project.process) => {
   expect(await process.signal('SIGTERM')).toBe(0);
   expect(process.out + process.err).toContain('effects are off');
@@ -50,12 +50,12 @@ beforeAll(async () => {
     ...`serve server.ts --node-id 7 --nodes 7=127.0.0.1:${peer} --data-dir production --group-count 2 --secret-file secret`.split(
       ' ',
     ),
-    ...`--admin-address 127.0.0.1:${admin} --clients-address 127.0.0.1:${clients} --perform-effects=false`.split(
+    ...`--admin-address 127.0.0.1:${admin} --clients-address 127.0.0.1:${clients} --clients-allow-anonymous --perform-effects=false`.split(
       ' ',
     ),
   );
   await production.prints('node runs');
-  await place(`127.0.0.1:${clients}`);
+  await place(`127.0.0.1:${clients}`, {});
   for (const to of ['backup', '- > backup.tar'])
     shell(`"$0" "$1" backup --admin 127.0.0.1:${admin} --secret-file secret --to ${to}`);
   await stopsWithoutEffects(production);
@@ -72,6 +72,7 @@ test('a copy performs no effect until it is told to, and touches neither the bac
   const checksums = () => shell('find backup -type f -exec cksum {} +');
   const before = checksums();
   await project.start('--from-backup', 'backup', '--data-dir', 'copy');
+  expect(await place(project.address, {})).toMatchObject({ error: { code: 'UNAUTHENTICATED' } });
   expect(await place()).toMatchObject({ result: 2 });
   expect(shell(`"$0" "$1" status --admin ${/GAIOS_ADMIN=([^,]+)/.exec(project.process.out)[1]}`)).toContain(
     'node 1: effects are off',

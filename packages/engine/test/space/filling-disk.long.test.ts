@@ -45,6 +45,7 @@ const start = async (size: string) => {
     GAIOS_TUNING_CHECKPOINT_REST_MS: '1000',
     GAIOS_NODES: `1=${peer}`,
     GAIOS_CLIENTS_ADDRESS: clients,
+    GAIOS_CLIENTS_ALLOW_ANONYMOUS: 'true',
     GAIOS_ADMIN_ADDRESS: admin,
     GAIOS_DATA_DIR: join(disk, 'data'),
     GAIOS_SECRET_FILE: join(folder, 'secret'),

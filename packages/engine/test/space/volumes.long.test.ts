@@ -79,7 +79,7 @@ const setUp = async (nodeIds: number[]) => {
         dataDir,
         secret: SECRET,
         adminAddress: admin,
-        clients: { address: clients },
+        clients: { address: clients, allowAnonymous: true },
         timeoutMs: 60_000,
         logger: { log: () => {} },
         tuning: { electionTimeoutMs: 4_000, executeRetryMaxMs: 500 },

@@ -136,10 +136,19 @@ export class Definition {
     ));
   }
 
-  /** Whether clients may watch all its events. */
+  /** Whether clients without a caller may watch all its events. */
   get offersWatch(): boolean {
     return (this.#offersWatch ??=
-      this.namesOf('feed').length === 0 || Reflect.get(this.machine.constructor, 'unfilteredWatch') === true);
+      this.namesOf('feed').length === 0 || this.offersWatchToCallers || this.#unfilteredWatch === 'withoutCaller');
+  }
+
+  /** An event may be about any user, so only the class can say that all users may see it. */
+  get offersWatchToCallers(): boolean {
+    return this.#unfilteredWatch === true;
+  }
+
+  get #unfilteredWatch(): unknown {
+    return Reflect.get(this.machine.constructor, 'unfilteredWatch');
   }
 
   /** The names that the log records once every voter has them. */

@@ -454,7 +454,8 @@ test('reads the client port, with several tokens and a certificate without an au
     tls: { certFile, keyFile },
   });
   expect(refusal(ofFlags('--clients-address', '0.0.0.0:7300'))).toContain(
-    '--clients-address: "0.0.0.0:7300" must be on loopback',
+    '--clients-address: "0.0.0.0:7300" is not on loopback',
   );
+  expect(refusal(ofFlags('--clients-address', '127.0.0.1:7300'))).toContain('--clients-token-file');
   expect(refusal({ ...file, args: ['--clients-tls-key-file', certFile] })).toContain('clients.tls.key');
 });

@@ -370,7 +370,7 @@ test('a real folder, certificates, clients and backups', async () => {
   const node = await runAlone({
     metrics: registries.get(1),
     tls: { caFile, certFile, keyFile },
-    clients: { address: '127.0.0.1:0' },
+    clients: { address: '127.0.0.1:0', allowAnonymous: true },
     backups: { to: join(folder, 'backups'), everyMs: 3_600_000, logEveryMs: 500 },
     tuning: { clientConnectionsMax: 1 },
   });

@@ -89,8 +89,8 @@ export const canAttach = (
 export abstract class LeasingMachine<
   Types extends { event: unknown } = { event: unknown },
 > extends StrictMachine<Types> {
-  /** A `watch` without a feed shows all events (docs/recipes.md, "Several tenants"). */
-  static readonly unfilteredWatch = true;
+  /** A `watch` without a feed shows the events of all tenants, so it is for operators (docs/recipes.md, "Several tenants"). */
+  static readonly unfilteredWatch: boolean | 'withoutCaller' = 'withoutCaller';
   abstract override state: { leases: Map<string, Lease>; limits: { leasesMax: number } };
 
   /** A client opens each id only once. So a lease that can be renewed has never ended. */

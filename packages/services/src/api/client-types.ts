@@ -15,13 +15,19 @@ export interface ClientsOptions {
   /** `host:port` or the URL at which clients reach this node, if that is not where it listens. */
   readonly advertise?: string | undefined;
   /**
-   * The token that clients must send, at least 16 bytes. With a list, any of its tokens is accepted. If you set none of
-   * `token`, `authenticate` and `tls.ca`, the node serves only clients on its own computer.
+   * The token that clients must send, at least 16 bytes. With a list, any of its tokens is accepted. The port needs
+   * one of `token`, `authenticate` and `tls.ca`, also on loopback.
    */
   readonly token?: string | readonly string[] | undefined;
   /**
+   * Opens a port on loopback without a token. Every user of this computer can then read and write all data, and so can
+   * every visitor of a proxy or tunnel that leads to the port. Default: false.
+   */
+  readonly allowAnonymous?: boolean | undefined;
+  /**
    * `{ cert, key }` as PEM texts, or `{ certFile, keyFile }`, which are read again when they change. With `ca` or
-   * `caFile`, clients need a certificate from that authority.
+   * `caFile`, clients need a certificate from that authority. Required for an `address` that is not on loopback,
+   * unless the node has `encryptedNetwork`.
    */
   readonly tls?: ClientsTls | undefined;
   /** The origins of other sites whose pages may connect, such as `https://app.example.com`. `*` needs `token` or `authenticate`. */
@@ -33,6 +39,11 @@ export interface ClientsOptions {
   readonly expose?: readonly number[] | undefined;
   /** Finds out who a client is, unless it has one of the tokens in `token`. */
   readonly authenticate?: Authenticate | undefined;
+  /**
+   * How often `authenticate` is asked again about an open WebSocket or stream of events, so that a revoked token loses its
+   * connection. From 100 ms to a day. Default: 300,000, which is five minutes.
+   */
+  readonly reauthenticateEveryMs?: number | undefined;
   /**
    * Decides each call. Anything but `true` refuses it with FORBIDDEN, and so does throwing. If you cannot decide now, throw
    * a `GaiosError` with the code UNAVAILABLE.
@@ -88,7 +99,7 @@ type Authenticated<C> =
  * Turns a client's credentials into a caller. Return an object with a `subject`, and with `expiresMs` if the credentials
  * expire. To refuse the client with UNAUTHENTICATED, return nothing or throw. If you cannot decide now, throw a
  * `GaiosError` with the code UNAVAILABLE, and the client tries again. It is called for each WebSocket connection and each
- * HTTP request.
+ * HTTP request, and again every five minutes while a connection or stream stays open.
  */
 export type Authenticate<C extends Caller = Caller> = (
   credentials: ClientCredentials,

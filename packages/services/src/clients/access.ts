@@ -4,13 +4,22 @@ import { hash, timingSafeEqual, X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { CLIENT_TOKEN_LENGTH_MAX } from '@gaios/proto/client';
+import type { Clock, GaiosError, Timer } from '@gaios/sm-base';
 import { isLoopbackIp } from '@gaios/transport-ws';
-import { hasAuthority, isLocalHost, parseUrl } from '../api/client-options.ts';
+import { hasAuthority, isLocalHost, OR_ENCRYPTED_NETWORK, parseUrl } from '../api/client-options.ts';
 import type { ClientCredentials, ClientsOptions } from '../api/client-types.ts';
 import { unauthenticated, type Admitted, type Hooks } from './hooks.ts';
+import { REAUTHENTICATE_MS, UNCONFIRMED_MS_MAX } from './limits.ts';
 
 /** What is known of a client before its token. */
 export type Peer = Omit<ClientCredentials, 'token'>;
+
+export interface AccessParts {
+  readonly hooks: Hooks;
+  readonly clock: Pick<Clock, 'setTimer' | 'monotonicMs'>;
+  /** The node's option. */
+  readonly encryptedNetwork: boolean;
+}
 
 export class Access {
   readonly #tokens: readonly Buffer[] | undefined;
@@ -18,18 +27,20 @@ export class Access {
   readonly #needsCertificate: boolean;
   readonly #isLocalOnly: boolean;
   readonly #authenticate: ClientsOptions['authenticate'];
-  readonly #hooks: Hooks;
+  readonly #reauthenticateEveryMs: number;
+  readonly #parts: AccessParts;
   /** The last value of `Host` that was found to be local. */
   #localHost: string | undefined;
 
-  constructor(options: ClientsOptions, hooks: Hooks) {
+  constructor(options: ClientsOptions, parts: AccessParts) {
     const { token, origins = [], authenticate } = options;
     this.#tokens = token === undefined ? undefined : [token].flat().map(digest);
     this.#origins = new Set(origins.map((origin) => originOf(origin) ?? origin));
     this.#needsCertificate = hasAuthority(options);
-    this.#isLocalOnly = token === undefined && authenticate === undefined && !this.#needsCertificate;
+    this.#isLocalOnly = options.allowAnonymous === true;
     this.#authenticate = authenticate;
-    this.#hooks = hooks;
+    this.#reauthenticateEveryMs = options.reauthenticateEveryMs ?? REAUTHENTICATE_MS;
+    this.#parts = parts;
   }
 
   /** Why a request, or its upgrade to a WebSocket, is refused whatever token it has. */
@@ -46,8 +57,10 @@ export class Access {
       const isProxied =
         (headers.forwarded ?? headers['x-forwarded-for'] ?? headers['x-real-ip']) !== undefined;
       if (!isLocalName || isProxied || !isLoopbackIp(socket.remoteAddress ?? ''))
-        return 'without clients.token, only requests from this computer to localhost are served';
+        return 'with clients.allowAnonymous, only requests from this computer to localhost are served';
     }
+    if (!this.#parts.encryptedNetwork && isReadableOnTheWay(request))
+      return `this node does not serve other computers in plain text: give its server TLS. ${OR_ENCRYPTED_NETWORK}`;
     if (origin === undefined || this.#origins.has('*') || this.#origins.has(origin)) return undefined;
     return isOwnPage(request, origin) ? undefined : 'the origin of the page is not in clients.origins';
   }
@@ -78,7 +91,43 @@ export class Access {
       throw unauthenticated(token === undefined ? 'this node needs a token' : 'the token is wrong');
     if (token !== undefined && token.length > CLIENT_TOKEN_LENGTH_MAX)
       throw unauthenticated(`a token may have at most ${CLIENT_TOKEN_LENGTH_MAX} characters`);
-    return this.#hooks.authenticate(this.#authenticate, { token, ...peer });
+    return this.#parts.hooks.authenticate(this.#authenticate, { token, ...peer });
+  }
+
+  /**
+   * Asks `authenticate` again and again about a client that stays, and calls `revoked` once the answer is no longer the same
+   * caller. The connection is not touched otherwise, so its calls, and the locks that they renew, go on.
+   */
+  reauthenticate(peer: Peer, { identity, caller }: Admitted, revoked: () => void): Timer | undefined {
+    const authenticate = this.#authenticate;
+    if (authenticate === undefined || caller === undefined) return undefined;
+    const { hooks, clock } = this.#parts;
+    let confirmedMs = clock.monotonicMs();
+    let isCancelled = false;
+    const mayStay = (): Promise<boolean> =>
+      hooks.authenticate(authenticate, { token: identity.token, ...peer }).then(
+        (again) => {
+          confirmedMs = clock.monotonicMs();
+          return Buffer.compare(again.caller?.bytes ?? new Uint8Array(), caller.bytes) === 0;
+        },
+        // A client that is sent away during an outage of the identity provider could not come back.
+        ({ code }: GaiosError) =>
+          code === 'UNAVAILABLE' && clock.monotonicMs() - confirmedMs < UNCONFIRMED_MS_MAX,
+      );
+    const ask = async (): Promise<void> => {
+      const stays = await mayStay();
+      if (isCancelled) return;
+      if (stays) timer = wait();
+      else revoked();
+    };
+    const wait = (): Timer => clock.setTimer(this.#reauthenticateEveryMs, () => void ask());
+    let timer = wait();
+    return {
+      cancel: () => {
+        isCancelled = true;
+        timer.cancel();
+      },
+    };
   }
 
   /** Undefined if the node has no tokens. */
@@ -96,6 +145,10 @@ export class Access {
     return true;
   }
 }
+
+/** A Unix socket has no address. */
+const isReadableOnTheWay = ({ socket }: IncomingMessage): boolean =>
+  !('encrypted' in socket) && socket.localAddress !== undefined && !isLoopbackIp(socket.localAddress);
 
 /** Whether the page is of the origin that the request goes to. */
 const isOwnPage = (request: IncomingMessage, origin: string): boolean => {

@@ -69,6 +69,7 @@ export class ClientConnection implements FrameHandlers {
   #reassuredMs = -Infinity;
   #client: Admitted | undefined;
   #expiry: Timer | undefined;
+  #reauthentication: Timer | undefined;
   #isClosed = false;
   #timer: Timer;
   #wasHeard = false;
@@ -138,6 +139,7 @@ export class ClientConnection implements FrameHandlers {
     this.#isClosed = true;
     this.#timer.cancel();
     this.#expiry?.cancel();
+    this.#reauthentication?.cancel();
     this.#answers = [];
     this.#parts.ended(this);
   }
@@ -187,7 +189,7 @@ export class ClientConnection implements FrameHandlers {
 
   #welcome(client: Admitted): void {
     if (this.#isClosed) return;
-    const { backend, clock } = this.#parts;
+    const { access, backend, clock } = this.#parts;
     const { caller, expiresMs } = client;
     const full = this.#seat?.(caller?.subject);
     if (full !== undefined) return this.#refuse(full);
@@ -197,6 +199,7 @@ export class ClientConnection implements FrameHandlers {
       this.#expiry = clock.setTimer(Math.min(expiresMs - clock.wallMs(), TIMEOUT_MAX_MS), () =>
         this.#expire(),
       );
+    this.#reauthentication = access.reauthenticate(this.#peer, client, () => this.#expire());
     const machines = Array.from(backend.staticGroups, ([smId, groups]) => ({
       smId,
       groups,

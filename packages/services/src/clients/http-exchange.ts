@@ -62,6 +62,8 @@ export class HttpExchange implements Holder {
   isOver = false;
   /** Whether this is the first request of its connection. */
   isNew = false;
+  /** `authenticate` no longer returns the caller of this stream. */
+  isRevoked = false;
 
   constructor(
     request: IncomingMessage,

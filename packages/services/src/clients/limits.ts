@@ -23,6 +23,10 @@ export const CALL_BYTES = 1_024;
 export const BODY_BYTES_MAX = 2 * MiB;
 /** For an asynchronous `authenticate`, ms. A client waits for its welcome a little longer, and so learns the reason. */
 export const AUTHENTICATE_MS = 4_000;
+/** The default of `clients.reauthenticateEveryMs`. */
+export const REAUTHENTICATE_MS = 5 * 60_000;
+/** How long a caller stays connected while `authenticate` cannot decide about it, ms. */
+export const UNCONFIRMED_MS_MAX = 60 * 60_000;
 /** How long after its expiry a token is no final refusal, ms. Its source may renew it late, or have a slower clock. */
 export const TOKEN_RENEWAL_MS = 30_000;
 /** The refusal of a token that has just expired waits this long, ms. The client dials again as soon as it gets it. */

@@ -46,7 +46,7 @@ export class ClientPort {
       clock,
       hooks,
       backend: new Backend(runtime, hooks, log, options.expose),
-      access: new Access(options, hooks),
+      access: new Access(options, { hooks, clock, encryptedNetwork: runtime.options.encryptedNetwork }),
       // The end of the turn may lie behind the next fsync.
       gather: clock === systemClock ? afterPromises : (callback) => clock.defer(callback),
       ended: (connection) => this.#connections.delete(connection),

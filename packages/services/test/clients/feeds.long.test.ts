@@ -8,6 +8,7 @@ import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
 const boardOn = (Numbers) =>
   class Board extends accountsOn(Numbers) {
+    static unfilteredWatch = false;
     post = this.command(unchecked(), (events) => events.forEach((event) => this.emit(event)));
     undone = this.command(unchecked(), (event) => (this.emit(event), reject('UNDONE')));
     cursor = this.view(({ cursor }) => cursor);
@@ -218,7 +219,7 @@ test('only the node itself can watch all events of a class with feeds', async ()
 test.each([true, false])(
   'a feed waits for its version, which keeps the unfiltered watch only on purpose (%s)',
   async (unfilteredWatch) => {
-    const Old = boardOn(MemoryNumbers);
+    const Old = Object.assign(boardOn(MemoryNumbers), { unfilteredWatch: true });
     const run = await startBoard(Old, {}, { node: { holdUpgrades: true } });
     const { as, done, failure, numbers, cluster } = run;
     const ann = await as('ann');

@@ -77,6 +77,7 @@ test('only the pages of a listed origin can use cookies', async () => {
 
 test('a feed is a stream of its caller’s events, which goes on behind an id', async () => {
   class WithFeed extends Accounts {
+    static unfilteredWatch = false;
     mine = this.feed({ by: ({ subject }) => subject, key: ({ caller }) => caller.subject });
   }
   const { open, ask } = await serve({}, WithFeed);

@@ -9,7 +9,7 @@ import { Wallet } from '@gaios/test-harness/wallet';
 
 afterEach(closeAll);
 
-const clients = { address: '127.0.0.1:0' };
+const clients = { address: '127.0.0.1:0', allowAnonymous: true };
 const urlOf = (node) => node.clientUrl.replace('ws', 'http');
 
 const askerOf = (node) => async (path, body?) => {

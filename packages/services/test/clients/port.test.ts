@@ -127,7 +127,13 @@ test('speaks TLS, and with an authority needs a certificate', async () => {
 });
 
 test.each([
-  [{ address: '0.0.0.0:7300' }, 'must be on loopback'],
+  [{ allowAnonymous: false }, /clients.token.* is required, also on loopback/],
+  [{ allowAnonymous: undefined, server: createServer() }, /clients.token.* is required/],
+  [{ allowAnonymous: true, token: TOKEN }, 'cannot be combined with token'],
+  [{ allowAnonymous: true, address: '0.0.0.0:7300' }, 'must be on loopback'],
+  [{ token: TOKEN, address: '0.0.0.0:7300' }, 'would cross the network in plain text'],
+  [{ authenticate: () => undefined, address: 'node-a:7300' }, 'would cross the network in plain text'],
+  [{ token: TOKEN, reauthenticateEveryMs: 0 }, 'clients.reauthenticateEveryMs'],
   [{ token: 'short' }, 'must have 16 to'],
   [{ tokens: TOKEN }, 'clients.tokens = "a string": is not an option'],
   [{ origins: ['*'] }, 'also set clients.token'],

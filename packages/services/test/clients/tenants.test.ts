@@ -12,6 +12,7 @@ afterEach(closeAll);
 const notesOn = (Base) =>
   class Notes extends Base {
     static smId = 1;
+    static unfilteredWatch = true;
     state = {};
     hello = this.view(() => 'hello');
     take = this.command(unchecked(), () => 'taken');

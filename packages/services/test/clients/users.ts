@@ -8,6 +8,7 @@ import { start } from '@gaios/test-harness/kinds';
 
 export const accountsOn = (Numbers) =>
   class Accounts extends Numbers {
+    static unfilteredWatch = true;
     add = this.command(z.coerce.number(), (amount, { caller }) => {
       const subject = caller?.subject ?? 'nobody';
       this.put(subject, this.numberOf(subject) + amount);

@@ -100,7 +100,7 @@ describe('a node', () => {
     const directory = mkdtempSync(join(tmpdir(), 'gaios-views-'));
     closesLater(() => rmSync(directory, { recursive: true, force: true }));
     const stateMachines = () => [new Counter(), new Table({ directory })];
-    const clients = { address: '127.0.0.1:0' };
+    const clients = { address: '127.0.0.1:0', allowAnonymous: true };
     const node = await runAlone({ stateMachines, development, clients });
     const ports = nodePorts(undefined);
     const service = new RemoteService([node.clientUrl], new Tokens(undefined, ports.clock), ports);

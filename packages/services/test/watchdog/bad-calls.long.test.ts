@@ -56,6 +56,7 @@ const supervise = (nodeId, dataDir = join(folder, `${nodeId}`), nodeIds = [1, 2,
     GAIOS_SECRET_FILE: join(folder, 'secret'),
     GAIOS_ADMIN_ADDRESS: address('admin', nodeId),
     GAIOS_CLIENTS_ADDRESS: address('clients', nodeId),
+    GAIOS_CLIENTS_ALLOW_ANONYMOUS: 'true',
     ...(!isFull && { GAIOS_HANDLER_LIMIT_MS: '3s' }),
   });
   processes.set(nodeId, each);

@@ -20,15 +20,19 @@ type Lookup = ReturnType<Source['after']> | 'foreign';
 
 export const allEvents = async (
   machine: LocalMachine,
-  { after, isOfNode }: MachineRequest<'events'>,
+  { after, isOfNode, caller }: MachineRequest<'events'>,
   options: AttemptOptions,
 ): Promise<EventPage> => {
   // Check this at each lookup, since a version with feeds may take effect while the watcher waits.
   const checkOffered = (): void => {
     const definition = machine.inForce() ?? machine.replica.definition;
-    if (isOfNode === true || definition.offersWatch) return;
+    if (isOfNode === true || (caller === undefined ? definition.offersWatch : definition.offersWatchToCallers))
+      return;
     const feeds = definition.namesOf('feed');
-    const detail = `${definition.name} offers its events only through feeds: watch ${feeds.join(' or ')}`;
+    const detail =
+      feeds.length > 0
+        ? `${definition.name} offers its events only through feeds: watch ${feeds.join(' or ')}`
+        : `a caller gets events only through feeds, and ${definition.name} has none. Add a feed to the class. If every caller may see all its events, write \`static unfilteredWatch = true\``;
     throw new GaiosError('FORBIDDEN', detail, { facts: { ...machine.facts, feeds } });
   };
   if (after === undefined) {
