@@ -28,7 +28,13 @@ export const buildEdition = async (
 };
 
 /** Resolves with the result, or with the code of the error. */
-export const callAt = async (address: string, smId: number, name: string, argument?: unknown, headers = {}) => {
+export const callAt = async (
+  address: string,
+  smId: number,
+  name: string,
+  argument?: unknown,
+  headers = {},
+) => {
   const request = { method: 'POST', headers, body: JSON.stringify(argument) };
   const response = await fetch(`http://${address}/machines/${smId}/${name}?timeoutMs=60000`, request);
   const { result, error } = await response.json();
@@ -78,6 +84,7 @@ export const startCopy = async (checkout: string, project: string, ...flags: str
   await dev.prints('GAIOS_SECRET_FILE');
   const address = /ws:..(\S+)/.exec(dev.out)![1];
   return Object.assign(dev, {
-    diary: (name: string, argument?: unknown) => callAt(address, DIARY, name, argument, devAuthorization(dev)),
+    diary: (name: string, argument?: unknown) =>
+      callAt(address, DIARY, name, argument, devAuthorization(dev)),
   });
 };

@@ -89,12 +89,13 @@ needs('helm', 'kube-apiserver', 'etcd')(
       expect((await tryOut({ ...pod, spec: { ...pod.spec, securityContext: {} } })).status).toBe(403);
     }
 
-    const stored = async (apiVersion: string, kind: string): Promise<Manifest> =>
-      JSON.parse((await api.call(`${pathOf({ apiVersion, kind })}/gaios`)).text);
+    const stored = async (apiVersion: string, kind: string, name = 'gaios'): Promise<Manifest> =>
+      JSON.parse((await api.call(`${pathOf({ apiVersion, kind })}/${name}`)).text);
     const upgrade = (value: string): string =>
       helm(['upgrade', 'gaios', CHART, '--reuse-values', '--set', value], api.kubeconfig);
     helm(['install', 'gaios', CHART], api.kubeconfig);
     const { data } = await stored('v1', 'Secret');
+    const certificate = (await stored('v1', 'Secret', 'gaios-clients-tls')).data;
     const { template } = (await stored('apps/v1', 'StatefulSet')).spec;
     expect(Object.keys(data)).toEqual(['admin-token', 'client-token', 'secret']);
 
@@ -115,6 +116,7 @@ needs('helm', 'kube-apiserver', 'etcd')(
     expect(await seed()).toBeUndefined();
     upgrade('secret.keys={secret-2}');
     expect((await stored('v1', 'Secret')).data).toEqual({ ...data, 'secret-2': expect.any(String) });
+    expect((await stored('v1', 'Secret', 'gaios-clients-tls')).data).toEqual(certificate);
 
     expect(() => upgrade('autopilot.enabled=true,replicas=5')).toThrow('in two upgrades');
     upgrade('autopilot.enabled=true');

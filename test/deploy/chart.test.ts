@@ -1,6 +1,7 @@
 /** The chart as text: what it renders, and which values it refuses. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,9 +44,39 @@ needs('helm')('`gaios call` in a pod finds the client port, with TLS by the name
     find(render(...flags), 'StatefulSet').spec.template.spec.containers[0].env.find(
       ({ name }: Manifest) => name === 'GAIOS_CLIENTS',
     ).value;
-  expect(clientsOf('--set', 'ports.clients=7301')).toBe('localhost:7301');
+  expect(clientsOf('--set', 'ports.clients=7301,config.encryptedNetwork=true')).toBe('localhost:7301');
   expect(clientsOf('--set', 'clients.tls.existingSecret=tls')).toBe(
     'https://$(POD_NAME).gaios-peers.default.svc.cluster.local:7300',
+  );
+});
+
+needs('helm')(
+  'a new installation makes a certificate for the client port, with the names that clients dial',
+  () => {
+    const manifests = render();
+    const { data } = find(manifests, 'Secret', 'gaios-clients-tls');
+    const [authority, own] = ['ca.crt', 'tls.crt'].map((key) => new X509Certificate(atob(data[key])));
+    expect(own.verify(authority.publicKey)).toBe(true);
+    const names = ['gaios', 'gaios.default.svc', 'gaios-7.gaios-peers.default.svc.cluster.local', 'other'];
+    expect(names.map((name) => own.checkHost(name) !== undefined)).toEqual([true, true, true, false]);
+    expect(JSON.stringify(manifests)).not.toMatch(/encrypted_?network|anonymous/i);
+  },
+);
+
+needs('helm')('an upgrade, or a Secret of your own, makes that certificate only when asked', () => {
+  for (const flags of [['--is-upgrade'], ['--set', 'secret.existingSecret=mine']]) {
+    const hasCertificate = (value: string): boolean =>
+      JSON.stringify(render(...flags, '--set', value)).includes('gaios-clients-tls');
+    expect(() => render(...flags)).toThrow('the client port needs TLS');
+    const values = [
+      'clients.tls.selfSigned=true',
+      'clients.tls.existingSecret=a',
+      'config.encryptedNetwork=true',
+    ];
+    expect(values.map(hasCertificate)).toEqual([true, false, false]);
+  }
+  expect(() => render('--set', 'clients.tls.selfSigned=true,clients.tls.existingSecret=a')).toThrow(
+    'only one',
   );
 });
 
@@ -111,10 +142,13 @@ needs(
     for (const values of ['replicas=3', others]) {
       // The chart's own Secret is random.
       const textOf = (chart: string): string =>
-        helm(['template', 'gaios', chart, '--set', `secret.existingSecret=mine,${values}`]).replaceAll(
-          /(gaios[-:])\d+\.\d+\.\d+/g,
-          '$1VERSION',
-        );
+        helm([
+          'template',
+          'gaios',
+          chart,
+          '--set',
+          `secret.existingSecret=mine,clients.tls.existingSecret=mine,${values}`,
+        ]).replaceAll(/(gaios[-:])\d+\.\d+\.\d+/g, '$1VERSION');
       expect(textOf(CHART)).toBe(
         textOf(folder).replace('[gaios, serve]', '[gaios, serve, --persistent-data]'),
       );

@@ -31,7 +31,11 @@ export const runAlone = async (more: Partial<NodeOptions> = {}): Promise<Node> =
   const adminAddress = '127.0.0.1:0';
   // With `bootstrap`, it may grow without a restart.
   const options = { nodeId: 1, nodes, dataDir, synchronous: 'off', adminAddress, bootstrap: true } as const;
-  const node = await Node.run({ ...options, ...more, ...(more.clients && { clients: opened(more.clients) }) });
+  const node = await Node.run({
+    ...options,
+    ...more,
+    ...(more.clients && { clients: opened(more.clients) }),
+  });
   closesLater(() => node.close());
   await node.waitFor({ groupIdx: 0, leader: 1 });
   await node.readBarrier(0);

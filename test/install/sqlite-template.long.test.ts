@@ -74,7 +74,9 @@ needs('chromium')(
       await page.goto(`${moved('http://127.0.0.1:7600/')}#${token}`);
       await project.run(`GAIOS_TOKEN=${token} npm run client`);
       await row('2 × Green tea: paid').waitFor();
-      await project.run(`GAIOS_TOKEN=${token} ${moved(/^npx (gaios import .*)/m.exec(read('README.md'))[1])}`);
+      await project.run(
+        `GAIOS_TOKEN=${token} ${moved(/^npx (gaios import .*)/m.exec(read('README.md'))[1])}`,
+      );
       await row('Mug, blue at 9.00: 25 left').getByRole('button').click();
       await row('1 × Mug, blue: paid').getByRole('button').click();
       await row('1 × Mug, blue: shipped').waitFor();

@@ -33,7 +33,9 @@ const handleOf = async (client: Client, store: GaiosTarget['store']): Promise<Ba
 };
 
 export const openGaios = async ({ address, store }: GaiosTarget, accounts: number): Promise<Bank> => {
-  const banks = await connectAll(async () => handleOf(await connect(address, { token: TOKEN, timeoutMs: 60_000 }), store));
+  const banks = await connectAll(async () =>
+    handleOf(await connect(address, { token: TOKEN, timeoutMs: 60_000 }), store),
+  );
   const first = banks[0]!;
   for (let from = 0; from < accounts; from += ACCOUNTS_PER_COMMAND) {
     const length = Math.min(ACCOUNTS_PER_COMMAND, accounts - from);

@@ -28,7 +28,11 @@ export class Cluster {
   constructor(folder: string, ports: readonly number[], options: NodeJS.ProcessEnv = {}) {
     this.#folder = folder;
     this.#ports = ports;
-    this.#env = { ...options, GAIOS_SECRET_FILE: join(folder, 'secret'), GAIOS_CLIENTS_TOKEN_FILE: join(folder, 'token') };
+    this.#env = {
+      ...options,
+      GAIOS_SECRET_FILE: join(folder, 'secret'),
+      GAIOS_CLIENTS_TOKEN_FILE: join(folder, 'token'),
+    };
     writeFileSync(join(folder, 'token'), TOKEN, { mode: 0o600 });
     writeFileSync(join(folder, 'secret'), randomBytes(16).toString('hex'), { mode: 0o600 });
     writeFileSync(

@@ -30,7 +30,10 @@ const withHandle = async (
   records: number,
   use?: (handle: Handle) => Promise<void>,
 ): Promise<void> => {
-  const client = await connect(NODE_IDS.map((nodeId) => cluster.address('client', nodeId)), { token: TOKEN });
+  const client = await connect(
+    NODE_IDS.map((nodeId) => cluster.address('client', nodeId)),
+    { token: TOKEN },
+  );
   try {
     const handle = client.machine(1) as unknown as Handle;
     await use?.(handle);

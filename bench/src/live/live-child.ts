@@ -50,7 +50,8 @@ const watchNextAccount = async (handle: Handle<MemoryAccounts>): Promise<void> =
 serveChild({
   start: async ({ address, store }: { address: string; store: Store }) => {
     const smId = store === 'memory' ? 1 : 2;
-    open = async () => (await connect(address, { token: TOKEN, timeoutMs: 60_000 })).machine<typeof MemoryAccounts>(smId);
+    open = async () =>
+      (await connect(address, { token: TOKEN, timeoutMs: 60_000 })).machine<typeof MemoryAccounts>(smId);
     accounts = await open();
     await accounts.add(0);
   },

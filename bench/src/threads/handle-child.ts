@@ -32,6 +32,7 @@ const load = async ({ of, measureMs }: HandleLoad): Promise<number> => {
 };
 
 serveChild({
-  start: async (address: string) => void (client = await connect(address, { token: TOKEN, timeoutMs: 60_000 })),
+  start: async (address: string) =>
+    void (client = await connect(address, { token: TOKEN, timeoutMs: 60_000 })),
   load,
 });

@@ -47,7 +47,10 @@ clients:
   tokenKeys: [client-token]
   tls:
     # A Secret with tls.crt and tls.key for the client port. It must name the service and each pod.
+    # Default: a new installation makes a certificate, unless config.encryptedNetwork is set.
     existingSecret: ''
+    # Makes that certificate also in an upgrade, or beside secret.existingSecret. Not for tools that only render the chart.
+    selfSigned: false
     # Whether clients need a certificate that the Secret's ca.crt has signed.
     requireCertificate: false
 

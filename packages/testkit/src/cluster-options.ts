@@ -37,7 +37,10 @@ export interface TestClusterOptions {
   /** Range of the time that a commit takes, ms. Default: 0.2 to 1. */
   readonly diskMs?: readonly [number, number];
   /** Opens the client port of every node, in memory, for `connect`. `{}` is enough for typed machines. List a `StateMachine` in `expose`. */
-  readonly clients?: Pick<ClientsOptions, 'token' | 'authenticate' | 'reauthenticateEveryMs' | 'authorize' | 'expose'>;
+  readonly clients?: Pick<
+    ClientsOptions,
+    'token' | 'authenticate' | 'reauthenticateEveryMs' | 'authorize' | 'expose'
+  >;
   /** Further options for every node. */
   readonly node?: Partial<
     Pick<

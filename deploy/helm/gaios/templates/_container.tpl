@@ -3,6 +3,7 @@
 {{- $name := include "gaios.name" . -}}
 {{- $domain := include "gaios.domain" . -}}
 {{- $clientTls := (.Values.clients).tls | default dict -}}
+{{- $clientTlsSecret := include "gaios.clientTlsSecret" . -}}
 {{- $s3 := .Values.s3 | default dict -}}
 {{- $image := .Values.image -}}
 {{- $version := ternary (printf ":%s" ($image.tag | default .Chart.AppVersion)) (printf "@%s" $image.digest) (empty $image.digest) -}}
@@ -62,7 +63,7 @@ env:
   - name: GAIOS_CLIENTS_TOKEN_FILE
     value: /etc/gaios/secrets/{{ join ",/etc/gaios/secrets/" . }}
   {{- end }}
-  {{- if $clientTls.existingSecret }}
+  {{- if $clientTlsSecret }}
   - name: GAIOS_CLIENTS_TLS_CERT_FILE
     value: /etc/gaios/clients-tls/tls.crt
   - name: GAIOS_CLIENTS_TLS_KEY_FILE
@@ -117,7 +118,11 @@ env:
   - name: GAIOS_ADMIN
     value: "{{ if .Values.tls.existingSecret }}$(POD_NAME).{{ $domain }}{{ else }}localhost{{ end }}:{{ .Values.ports.admin }}"
   - name: GAIOS_CLIENTS
-    value: "{{ if $clientTls.existingSecret }}https://$(POD_NAME).{{ $domain }}{{ else }}localhost{{ end }}:{{ .Values.ports.clients }}"
+    value: "{{ if $clientTlsSecret }}https://$(POD_NAME).{{ $domain }}{{ else }}localhost{{ end }}:{{ .Values.ports.clients }}"
+  {{- if include "gaios.makesClientCertificate" . }}
+  - name: GAIOS_SERVER_CA_FILE
+    value: /etc/gaios/clients-tls/ca.crt
+  {{- end }}
   {{- with .Values.extraEnv }}{{ toYaml . | nindent 2 }}{{ end }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
 securityContext:
@@ -141,7 +146,7 @@ volumeMounts:
     mountPath: /etc/gaios/tls
     readOnly: true
   {{- end }}
-  {{- if $clientTls.existingSecret }}
+  {{- if $clientTlsSecret }}
   - name: clients-tls
     mountPath: /etc/gaios/clients-tls
     readOnly: true

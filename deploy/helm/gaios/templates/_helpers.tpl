@@ -52,6 +52,19 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- ternary $keys (list "client-token") (kindIs "slice" $keys) | toJson -}}
 {{- end -}}
 
+{{/* Whether the chart makes the certificate of the client port, since nothing else encrypts that port. */}}
+{{- define "gaios.makesClientCertificate" -}}
+{{- $tls := (.Values.clients).tls | default dict -}}
+{{- $isEncrypted := or $tls.existingSecret (.Values.config.clients).tls .Values.config.encryptedNetwork -}}
+{{- if or $tls.selfSigned (not $isEncrypted) }}true{{ end -}}
+{{- end -}}
+
+{{/* The Secret with the certificate of the client port, if there is one. */}}
+{{- define "gaios.clientTlsSecret" -}}
+{{- if include "gaios.makesClientCertificate" . }}{{ include "gaios.name" . }}-clients-tls
+{{- else }}{{ ((.Values.clients).tls).existingSecret | default "" }}{{ end -}}
+{{- end -}}
+
 {{- define "gaios.probe" -}}
 httpGet:
   path: {{ quote .path }}
@@ -116,8 +129,8 @@ timeoutSeconds: 5
 {{- if and $clientTls.requireCertificate (not $clientTls.existingSecret) -}}
 {{- fail "clients.tls.requireCertificate needs clients.tls.existingSecret" -}}
 {{- end -}}
-{{- if and $clientTls.existingSecret (.Values.config.clients).tls -}}
-{{- fail "set clients.tls or config.clients.tls, not both" -}}
+{{- if gt (len (compact (list $clientTls.existingSecret $clientTls.selfSigned (.Values.config.clients).tls))) 1 -}}
+{{- fail "set only one of clients.tls.existingSecret, clients.tls.selfSigned and config.clients.tls" -}}
 {{- end -}}
 {{- range list "address" "tokenFile" -}}
 {{- if hasKey ($.Values.config.clients | default dict) . -}}

@@ -164,7 +164,7 @@ spec:
           secret:
             secretName: {{ quote . }}
         {{- end }}
-        {{- with ((.Values.clients).tls).existingSecret }}
+        {{- with include "gaios.clientTlsSecret" . }}
         - name: clients-tls
           secret:
             secretName: {{ quote . }}

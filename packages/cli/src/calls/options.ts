@@ -12,6 +12,7 @@ import { ClientPorts, type PortsParts } from './ports.ts';
 
 export const CLIENTS_VARIABLE = 'GAIOS_CLIENTS';
 const TOKEN_VARIABLE = 'GAIOS_TOKEN';
+const CA_FILE_VARIABLE = 'GAIOS_SERVER_CA_FILE';
 /** The same as that of a server. */
 const TOKEN_FILE_VARIABLE = 'GAIOS_CLIENTS_TOKEN_FILE';
 
@@ -46,7 +47,7 @@ export const withCallOptions = (command: Command, timeout = 'how long to keep tr
       )
       .option('--group <index>', 'index of the group, instead of --key (default: 0)', groupIdx)
       .option('--token-file <file>', `file with the token (or ${TOKEN_VARIABLE}, or ${TOKEN_FILE_VARIABLE})`)
-      .option('--tls-ca <file>', 'certificate authority of the client port (PEM)')
+      .option('--tls-ca <file>', `certificate authority of the client port (PEM; or ${CA_FILE_VARIABLE})`)
       .option('--tls-cert <file>', 'client certificate (PEM)')
       .option('--tls-key <file>', 'private key of the client certificate (PEM)')
       .addOption(timeoutOption(timeout, 10_000)),
@@ -78,7 +79,7 @@ export const partsOf = (flags: CallFlags, io: CliIo): PortsParts => {
   if (flags.key !== undefined && flags.group !== undefined) throw usage('use either --key or --group');
   if (flags.key === undefined && flags.groups !== undefined)
     throw usage('--groups needs --key; to name one group, use --group');
-  const tls = tlsOf(flags);
+  const tls = tlsOf(flags, io);
   const urls = addresses.map((each) => urlOf(each, tls !== undefined));
   return { urls, tls, token: () => tokenFrom(flags, io), signal: io.signal, timeoutMs: flags.timeout };
 };
@@ -94,9 +95,9 @@ const tokenFrom = ({ tokenFile }: CallFlags, { env }: CliIo): string | undefined
   return token;
 };
 
-const tlsOf = ({ tlsCa, tlsCert, tlsKey }: CallFlags): PortsParts['tls'] => {
+const tlsOf = ({ tlsCa, tlsCert, tlsKey }: CallFlags, { env }: CliIo): PortsParts['tls'] => {
   const [ca, cert, key] = [
-    pemOf('--tls-ca', tlsCa),
+    pemOf('--tls-ca', tlsCa) ?? pemOf(CA_FILE_VARIABLE, env[CA_FILE_VARIABLE] || undefined),
     pemOf('--tls-cert', tlsCert),
     pemOf('--tls-key', tlsKey),
   ];

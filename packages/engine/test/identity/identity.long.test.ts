@@ -109,7 +109,9 @@ describe.each(Object.keys(credentials))('with %s', (name) => {
   test(
     'a restored copy takes no place in production, and gets none of its clients',
     async () => {
-      const clients = (host: number) => ({ clients: { address: `127.0.0.1:${ports[5 + host]}`, allowAnonymous: true } });
+      const clients = (host: number) => ({
+        clients: { address: `127.0.0.1:${ports[5 + host]}`, allowAnonymous: true },
+      });
       let [one, two, three] = await bootAll(clients);
       await add(one, 'first');
       await one.backup({ to: join(directory, 'backup') });

@@ -139,7 +139,9 @@ export class Definition {
   /** Whether clients without a caller may watch all its events. */
   get offersWatch(): boolean {
     return (this.#offersWatch ??=
-      this.namesOf('feed').length === 0 || this.offersWatchToCallers || this.#unfilteredWatch === 'withoutCaller');
+      this.namesOf('feed').length === 0 ||
+      this.offersWatchToCallers ||
+      this.#unfilteredWatch === 'withoutCaller');
   }
 
   /** An event may be about any user, so only the class can say that all users may see it. */

@@ -38,19 +38,22 @@ describe('a caller that stays connected', () => {
     return { ...run, provider, readAfter };
   };
 
-  test.each([undefined, 2e13])('is refused five minutes after a revocation (expiresMs %s)', async (expiresMs) => {
-    const { cluster, done, provider, readAfter } = await signIn();
-    provider.lookUp = () => ({ subject: 'ann', expiresMs });
-    const other = (await cluster.connect({ token: 'second' })).machine(1);
-    const watching = other
-      .watch()
-      .next()
-      .catch(({ code }) => code);
-    provider.lookUp = () => undefined;
-    expect(await readAfter(4.5)).toEqual({ subject: 'ann' });
-    expect(await readAfter(1)).toBe('UNAUTHENTICATED');
-    expect(await done(watching)).toBe('UNAUTHENTICATED');
-  });
+  test.each([undefined, 2e13])(
+    'is refused five minutes after a revocation (expiresMs %s)',
+    async (expiresMs) => {
+      const { cluster, done, provider, readAfter } = await signIn();
+      provider.lookUp = () => ({ subject: 'ann', expiresMs });
+      const other = (await cluster.connect({ token: 'second' })).machine(1);
+      const watching = other
+        .watch()
+        .next()
+        .catch(({ code }) => code);
+      provider.lookUp = () => undefined;
+      expect(await readAfter(4.5)).toEqual({ subject: 'ann' });
+      expect(await readAfter(1)).toBe('UNAUTHENTICATED');
+      expect(await done(watching)).toBe('UNAUTHENTICATED');
+    },
+  );
 
   test('keeps its connection while its token is good, and is asked about once in five minutes', async () => {
     const token = jest.fn(() => 'first');
@@ -98,7 +101,9 @@ describe('a caller that stays connected', () => {
     isValid = false;
     await once(provider, 'refused');
     await node.machine(1).add(7);
-    expect(await stream.text()).toMatch(/^id: .*\n\n(id: .*\n\n)*event: failure\ndata: .*UNAUTHENTICATED.*\n\n$/);
+    expect(await stream.text()).toMatch(
+      /^id: .*\n\n(id: .*\n\n)*event: failure\ndata: .*UNAUTHENTICATED.*\n\n$/,
+    );
   });
 });
 
@@ -154,7 +159,10 @@ describe("the user's server in plain text", () => {
     expect((await runAlone({ clients, encryptedNetwork: true })).clientUrl).toContain(ELSEWHERE);
   });
 
-  test.each([[false, [403, expect.stringContaining('in plain text')]], [true, [200, []]]])('serves other computers only with encryptedNetwork (%s)', async (encryptedNetwork, answers) => {
+  test.each([
+    [false, [403, expect.stringContaining('in plain text')]],
+    [true, [200, []]],
+  ])('serves other computers only with encryptedNetwork (%s)', async (encryptedNetwork, answers) => {
     const server = createServer().on('connection', (socket: Socket) =>
       Object.defineProperty(socket, 'localAddress', { value: ELSEWHERE }),
     );

@@ -26,7 +26,10 @@ export const allEvents = async (
   // Check this at each lookup, since a version with feeds may take effect while the watcher waits.
   const checkOffered = (): void => {
     const definition = machine.inForce() ?? machine.replica.definition;
-    if (isOfNode === true || (caller === undefined ? definition.offersWatch : definition.offersWatchToCallers))
+    if (
+      isOfNode === true ||
+      (caller === undefined ? definition.offersWatch : definition.offersWatchToCallers)
+    )
       return;
     const feeds = definition.namesOf('feed');
     const detail =
