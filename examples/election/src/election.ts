@@ -26,7 +26,6 @@ export const startNode = ({ nodeId, firstPort, dataDir, discovers, say }: Electi
     clusterName: 'election',
     groupCount: GROUPS,
     // Give a returning node its share of the groups back, after 500 ms instead of the default 5 s.
-    balanceMasters: true,
     tuning: { balanceAfterMs: 500 },
     onMasterChange: (groupIdx, master, version) => {
       say(`* group ${groupIdx}: node ${master} is master, version ${version}`);

@@ -19,8 +19,10 @@ import { checkValues, collect, isObject, must, withDefaults } from './option-row
 import type { Defaulted, Report, Rows } from './option-rows.ts';
 import { optionRelations, optionRows, type OptionName, type OptionRow, type Tuning } from './tuning.ts';
 
+type ByGroup = 'masterPriority' | 'useMaster' | 'balanceMasters';
+
 /** The options as the rest of the package uses them. */
-export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'masterPriority' | 'useMaster'> {
+export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, ByGroup> {
   readonly discover: Discover | undefined;
   readonly placement: EngineOptions['placement'];
   /** The user has set `bootstrap`, and so decides for each start whether the node may bootstrap a cluster. */
@@ -32,6 +34,7 @@ export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'mast
   readonly dataDir: string | undefined;
   readonly groupKinds: readonly string[] | undefined;
   readonly masterPriority: (groupIdx: number) => number;
+  readonly balanceMasters: (groupIdx: number) => boolean;
   readonly followNodeId: number | undefined;
   readonly useMaster: (groupIdx: number) => boolean;
   /** False if `useMaster` rules out every group. */
@@ -87,8 +90,8 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     discover: options.discover,
     placement: options.placement,
     isBootstrapGiven: options.bootstrap !== undefined,
-    balanceMasters:
-      options.balanceMasters ?? (options.discover !== undefined && (options.groupCount ?? 1) > 1),
+    // With a single group there is nothing to spread. Groups that are created later make it several.
+    balanceMasters: (groupIdx) => options.balanceMasters ?? (groupIdx > 0 || (options.groupCount ?? 1) > 1),
     nodeId: options.nodeId ?? 0,
     nodes: (options.nodes ?? []).map((node) => ({ ...node, role: node.role ?? 'voter' })),
     // A name that was read from a file must be the same zone as one that was typed.

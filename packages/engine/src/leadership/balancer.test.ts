@@ -51,7 +51,7 @@ const setUp = (nodeId: number, count = 1, priority = 10) => {
       nodeId,
       clock,
       deadlines: new Deadlines(clock),
-      options: { balanceMasters: true, masterPriority: () => priority, tuning: limits },
+      options: { balanceMasters: () => true, masterPriority: () => priority, tuning: limits },
     },
     { lead: (to, message) => sent.push({ atMs: Math.round(clock.monotonicMs() - beganMs), to, message }) },
     (groupIdx) => groups[groupIdx],

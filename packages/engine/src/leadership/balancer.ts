@@ -101,21 +101,21 @@ export class Balancer {
    * group until it has led it again, or has been restarted. The successor does not yield it to others that ask.
    */
   gaveUp({ groupIdx }: Balanced, to = 0): void {
-    if (!this.#node.options.balanceMasters) return;
+    if (!this.#node.options.balanceMasters(groupIdx)) return;
     this.#givenUp.add(groupIdx);
     if (to !== 0) this.#sender.lead(to, { kind: 'GivenByUser', groupIdx });
   }
 
   /** The user wants this node to lead the group. It yields it to nobody who asks, until the next election. */
   keep(group: Balanced): void {
-    if (!this.#node.options.balanceMasters) return;
+    if (!this.#node.options.balanceMasters(group.groupIdx)) return;
     this.#kept.add(group.groupIdx);
     this.#promised.delete(group);
   }
 
   /** The leader of the group may have changed. */
   consider(group: Balanced): void {
-    if (this.#closed || !this.#node.options.balanceMasters) return;
+    if (this.#closed || !this.#node.options.balanceMasters(group.groupIdx)) return;
     const { leader } = group.view;
     if (leader === this.#node.nodeId) this.#givenUp.delete(group.groupIdx);
     else this.#kept.delete(group.groupIdx);
@@ -215,7 +215,7 @@ export class Balancer {
     const { groupIdx } = group;
     if (!group.leads) return;
     if (
-      !this.#node.options.balanceMasters ||
+      !this.#node.options.balanceMasters(groupIdx) ||
       this.#kept.has(groupIdx) ||
       !this.#isBetter(from, group, priority)
     ) {

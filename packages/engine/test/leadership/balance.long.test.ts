@@ -64,8 +64,8 @@ describe('balanceMasters', () => {
     expect(Math.max(...results)).toBe(results.length);
   }, 60_000);
 
-  test('is off by default: nothing moves', async () => {
-    await start();
+  test('can be turned off: nothing moves', async () => {
+    await start({ balanceMasters: false });
     await absent(2);
     await cluster.advance(BALANCED_MS);
     expect(ledBy(2)).toEqual([]);
