@@ -131,7 +131,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'machines/hangs',
     ],
     leader: ['util', 'api', 'machines/load', 'machines'],
-    bytes: ['api', 'machines', 'machines/commands'],
+    bytes: ['api', 'machines', 'machines/commands', 'machines/views'],
     live: ['machines/views'],
     releases: ['api', 'machines/trials', 'machines'],
     classes: ['machines/trials', 'machines', 'releases'],

@@ -3,6 +3,7 @@
 import { useMemo, useSyncExternalStore } from 'react';
 import { CallError, LIVE } from '@gaios/machine/caller';
 import type { AnyMachine, Handle, LiveView, LiveViewOf, ViewsOf } from '@gaios/machine/caller';
+import type { StateMachineHandle } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import { CONNECTING, stateOf, subscribe, type LiveState } from './live-store.ts';
 
@@ -17,16 +18,23 @@ export type { LiveState } from './live-store.ts';
  * const { value: seats, error, status } = useLive(events, 'seats', { event });
  * ```
  */
-export const useLive = <M extends AnyMachine, Name extends keyof ViewsOf<M> & string>(
+export function useLive<M extends AnyMachine, Name extends keyof ViewsOf<M> & string>(
   handle: Handle<M> | undefined,
   view: Name,
   ...argument: ViewsOf<M>[Name]['arguments']
-): LiveState<ViewsOf<M>[Name]['result']> => {
+): LiveState<ViewsOf<M>[Name]['result']>;
+/** Does the same for the `query` of a `StateMachine`, whose only view is `read`. */
+export function useLive<Q, A>(
+  handle: StateMachineHandle<unknown, Q, A> | undefined,
+  view: 'read',
+  ...query: undefined extends Q ? [query?: NoInfer<Q>] : [query: NoInfer<Q>]
+): LiveState<A>;
+export function useLive(handle: unknown, view: string, ...argument: unknown[]): LiveState<unknown> {
   const found = viewOf(handle, view, argument[0]);
   const [owner, id] = found instanceof CallError ? [found.code, found.message] : [found?.machine, found?.id];
   const source = useMemo(() => sourceOf(found), [owner, id]);
-  return useSyncExternalStore(source.subscribe, source.state, source.onServer) as LiveState<never>;
-};
+  return useSyncExternalStore(source.subscribe, source.state, source.onServer);
+}
 
 interface Source {
   readonly subscribe: (listener: () => void) => () => void;

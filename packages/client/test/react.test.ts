@@ -2,8 +2,9 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { Window } from 'happy-dom';
 import { createElement as h, StrictMode } from 'react';
 import { renderToString } from 'react-dom/server';
+import { TestCluster } from '@gaios/testkit/cluster';
 import { start } from '@gaios/test-harness/kinds';
-import { groupOfKey, StrictMachine, unchecked } from '../../node/src/index.ts';
+import { groupOfKey, StateMachine, StrictMachine, unchecked } from '../../node/src/index.ts';
 import { LiveViews } from '../../services/src/live/live-views.ts';
 import { useLive } from '../src/react.ts';
 
@@ -132,4 +133,26 @@ test('the server watches nothing, and its page hydrates', async () => {
   await expectText('connected 1;connecting ;');
   expect(onRecoverableError).not.toHaveBeenCalled();
   root.unmount();
+});
+
+test('the query of a StateMachine is the view read', async () => {
+  class Count extends StateMachine {
+    smId = 1;
+    count = 0;
+    execute = () => ++this.count;
+    query = (factor) => factor * this.count;
+  }
+  const cluster = await TestCluster.start({ stateMachines: () => [new Count()], clients: { expose: [1] } });
+  const count = (await cluster.connect()).stateMachine(1);
+  const container = window.document.createElement('div');
+  const root = createRoot(container);
+  flushSync(() => root.render(h(() => `${useLive(count, 'read', 7).value}`)));
+  for (const text of ['0', '7']) {
+    await cluster.advance(500);
+    for (let round = 0; round < 300 && container.textContent !== text; round++) await new Promise(setImmediate);
+    expect(container.textContent).toBe(text);
+    await cluster.complete(count.propose(Uint8Array.of(1)));
+  }
+  root.unmount();
+  await cluster.close();
 });

@@ -11,13 +11,11 @@ import type { AttemptOptions, Caller, LiveAnswer, MachineRequest, Reply } from '
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { timeLeft, type Due } from '@gaios/engine/internal';
 import type { ViewCall, Views } from '../machines/views/views.ts';
-import { LANES } from '../machines/views/fair-queue.ts';
+import { ANSWER_MS, LANES } from '../machines/views/fair-queue.ts';
 import { collect, Hints } from './hints.ts';
 import { parseAfter, Poll, type SweepSlot } from './poll.ts';
 import { keysOf, Results, type Result } from './results.ts';
 
-/** About what it costs to send an answer, and to take in the watcher's next request, ms. */
-const ANSWER_MS = 0.05;
 /** The time limit of a run in a reader, ms. */
 export const READER_RUN_MS = 10_000;
 /** After waiting this long for a reader, a run makes room for the next one, and its watcher asks again, ms. */

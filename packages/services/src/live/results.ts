@@ -1,9 +1,9 @@
 /** The latest results of the live views of one machine. Nothing depends on them: without one, the view runs again. */
 
-import { createHash } from 'node:crypto';
 import type { Reply } from '@gaios/machine/caller';
 import type { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
+import { digest } from '../machines/views/live.ts';
 import type { FairQueueParts } from '../machines/views/fair-queue.ts';
 import { HintedView, type Hints } from './hints.ts';
 
@@ -31,13 +31,6 @@ export interface ResultKeys {
   /** The key of the view, its argument and the whole caller. */
   readonly own: string;
 }
-
-/** `text` has no NUL, so the parts cannot be confused. */
-const digest = (text: string, bytes: Uint8Array | undefined): string =>
-  createHash('sha256')
-    .update(`${text}\0`)
-    .update(bytes ?? '')
-    .digest('base64url');
 
 export const keysOf = (view: string, argument: Uint8Array, caller: Uint8Array | undefined): ResultKeys => {
   const common = digest(view, argument);

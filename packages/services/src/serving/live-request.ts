@@ -1,21 +1,18 @@
 /** Checks the request of a live view as that of any view. */
 
-import { FEED_ARGUMENT_BYTES_MAX, type LiveAnswer } from '@gaios/machine/caller';
-import { GaiosError } from '@gaios/sm-base';
+import type { LiveAnswer } from '@gaios/machine/caller';
 import { timeLeft } from '@gaios/engine/internal';
 import { checkCallInTime } from './calls.ts';
 import type { MachineEndpoint } from './endpoint.ts';
 import type { CallRequest, RequestOptions } from '../machines/requests.ts';
+import { checkLiveArgument } from '../machines/views/live.ts';
 
 export const liveView = async (
   machine: MachineEndpoint,
   request: CallRequest<'live'>,
   options: RequestOptions,
 ): Promise<LiveAnswer> => {
-  if (request.argument.length > FEED_ARGUMENT_BYTES_MAX) {
-    const detail = `the argument of a live view may have at most ${FEED_ARGUMENT_BYTES_MAX} bytes`;
-    throw new GaiosError('VALUE_TOO_LARGE', detail);
-  }
+  checkLiveArgument(request.argument);
   const left = timeLeft(machine.shared.clock, options);
   const { definition, argument } = await checkCallInTime(
     machine,

@@ -1,0 +1,19 @@
+/** What the live views of typed machines and the live queries of machines on bytes share, besides their kind of queue. */
+
+import { createHash } from 'node:crypto';
+import { FEED_ARGUMENT_BYTES_MAX } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+
+/** @throws GaiosError VALUE_TOO_LARGE */
+export const checkLiveArgument = (argument: Uint8Array): void => {
+  if (argument.length <= FEED_ARGUMENT_BYTES_MAX) return;
+  const detail = `the argument of a live view may have at most ${FEED_ARGUMENT_BYTES_MAX} bytes`;
+  throw new GaiosError('VALUE_TOO_LARGE', detail);
+};
+
+/** Names an argument or a result, alike on all nodes. `text` has no NUL, so the parts cannot be confused. */
+export const digest = (text: string, bytes: Uint8Array | undefined): string =>
+  createHash('sha256')
+    .update(`${text}\0`)
+    .update(bytes ?? '')
+    .digest('base64url');
