@@ -37,7 +37,7 @@ const open = async (Class = Hall) => {
   await done(leader.machine(Class).set({ jazz: 1, rock: 2 }));
   const Seats = ({ event, isReady = true }) => {
     const { value, error, status } = useLive(isReady ? client.machine(1) : undefined, 'seats', { event });
-    return h('p', null, `${status} ${value ?? error?.code ?? ''};`);
+    return h('p', null, status, ' ', value ?? error?.code, ';');
   };
   const container = window.document.createElement('div');
   const app = (...all) => h(StrictMode, null, ...all.map((props) => h(Seats, props)));
@@ -146,10 +146,11 @@ test('the query of a StateMachine is the view read', async () => {
   const count = (await cluster.connect()).stateMachine(1);
   const container = window.document.createElement('div');
   const root = createRoot(container);
-  flushSync(() => root.render(h(() => `${useLive(count, 'read', 7).value}`)));
+  flushSync(() => root.render(h(() => useLive(count, 'read', 7).value)));
   for (const text of ['0', '7']) {
     await cluster.advance(500);
-    for (let round = 0; round < 300 && container.textContent !== text; round++) await new Promise(setImmediate);
+    for (let round = 0; round < 300 && container.textContent !== text; round++)
+      await new Promise(setImmediate);
     expect(container.textContent).toBe(text);
     await cluster.complete(count.propose(Uint8Array.of(1)));
   }

@@ -2,7 +2,9 @@ import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 
 test('a query on a thread can be watched', async () => {
-  const cluster = await TestCluster.start({ threads: { module: new URL('type-machine.ts', import.meta.url) } });
+  const cluster = await TestCluster.start({
+    threads: { module: new URL('type-machine.ts', import.meta.url) },
+  });
   const watcher = cluster.node(1).stateMachine(1).live();
   expect((await cluster.complete(watcher.next())).value).toEqual([]);
   const next = watcher.next();

@@ -17,14 +17,18 @@ const OVERTAKEN_MAX = 2;
 export interface LiveSource {
   readonly join: () => ReturnType<WatchingCallers['join']>;
   readonly ask: (after: string, unansweredAttempts: number, options: AttemptOptions) => Promise<LiveAnswer>;
+  /** Only for the watcher of a slot. If this answer shows that the slot has moved, it returns what finds the next group. */
+  readonly next?: (answer: LiveAnswer) => FindSource | undefined;
 }
+
+/** Makes one attempt to find the group. */
+export type FindSource = (options: AttemptOptions) => Promise<LiveSource>;
 
 export interface LiveWatcherParts extends LiveOptions {
   readonly name: string;
   readonly clock: CallerClock;
   readonly signals: Signals;
-  /** A function makes one attempt to find the group. */
-  readonly source: LiveSource | ((options: AttemptOptions) => Promise<LiveSource>);
+  readonly source: LiveSource | FindSource;
 }
 
 type Next = IteratorResult<unknown, undefined>;
@@ -85,11 +89,16 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
         if (this.#stop.signal.aborted) return void this.return();
         this.#source = await this.#find(this.#source);
       }
-      const { ask, join } = this.#source;
+      const { ask, join, next } = this.#source;
       const { commands } = (joined = join());
       let returned = commands.returned;
       while (!this.#stop.signal.aborted) {
         const answer = await this.#ask(ask, after);
+        const find = answer && next?.(answer);
+        if (find !== undefined) {
+          this.#source = find;
+          return void this.#serve();
+        }
         if (answer?.reply === undefined) {
           // After a failure the node has to answer at once, so that the watcher knows that it is connected again.
           after = answer?.cursor ?? '';
@@ -126,7 +135,7 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
   }
 
   /** Returns `find` again after a failure that may pass. */
-  async #find(find: Exclude<LiveWatcherParts['source'], LiveSource>): Promise<LiveWatcherParts['source']> {
+  async #find(find: FindSource): Promise<LiveWatcherParts['source']> {
     const { signal } = this.#stop;
     try {
       return await find({ timeoutMs: barrierMs(this.#failures), signal });

@@ -1,9 +1,9 @@
 /** `live` of the handles of a `StateMachine`. */
 
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { groupOfKey, StateMachine } from '../../../node/src/index.ts';
+import { groupOfKey, slotOfKey, StateMachine } from '../../../node/src/index.ts';
 
 afterEach(closeAll);
 
@@ -27,6 +27,23 @@ class Counts extends StateMachine<number> {
     if (name === 'fragile' && count > 0) throw new Error('it broke');
     if (!name.startsWith('slow')) return count;
     return new Promise((resolve) => cluster.clock.setTimer(Number(name.split(' ')[1]), () => resolve(count)));
+  }
+}
+
+/** Each name is its own key. */
+class Moving extends Counts {
+  override execute(value: Uint8Array, { slot, move }) {
+    if (move === undefined) return super.execute(value);
+    if (move === 'drop') for (const [name] of this.#of(slot)) this.counts.delete(name);
+    else for (const [name, count] of JSON.parse(Buffer.from(value).toString())) this.counts.set(name, count);
+    return 0;
+  }
+  override exportSlot(slot: number, after: string | undefined) {
+    const rows = after === undefined ? this.#of(slot) : [];
+    return rows.length === 0 ? undefined : { bytes: Buffer.from(JSON.stringify(rows)), last: 'all' };
+  }
+  #of(slot: number) {
+    return [...this.counts].filter(([name]) => slotOfKey(name, 2) === slot);
   }
 }
 
@@ -156,6 +173,57 @@ test('a class that is not exposed cannot be watched, and a key without `static g
   await cluster.advance(200);
   expect(got).toEqual(['UNKNOWN_STATE_MACHINE']);
   expect(() => client.stateMachine(1, { key: KEY })).toThrow(/`static groups`.* a StateMachine/);
+});
+
+describe('with slots that move', () => {
+  const startMoving = () => start({ groupCount: 4, stateMachines: () => [new Moving()] });
+  const move = (groupIdx: number) =>
+    cluster.complete(cluster.node(1).moveSlot(1, slotOfKey(KEY, 2), groupIdx));
+  const write = (nodeId = 2) =>
+    cluster.complete(cluster.node(nodeId).stateMachine(1, { key: KEY }).propose(Buffer.from(KEY)));
+
+  test('a watcher of a key follows it at once, also while the slot is empty, and back', async () => {
+    const client = await startMoving();
+    const watch = (caller) => collect(caller.stateMachine(1, { key: KEY }).live(KEY));
+    const all = [client, cluster.node(3)].map(watch);
+    const expected = [0];
+    for (const groupIdx of [2, 3, 1, 2]) {
+      await cluster.advance(200);
+      await move(groupIdx);
+      expected.push(await write());
+      await cluster.advance(500);
+      for (const got of all) expect(got).toEqual(expected);
+    }
+    const late = watch(await cluster.connect({ name: 'late' }));
+    await cluster.advance(500);
+    expect(late).toEqual([4]);
+  });
+
+  test('a watcher waits for as long as the next owner is down', async () => {
+    const client = await startMoving();
+    await cluster.complete(cluster.node(1).removeMember(2, 1));
+    await move(2);
+    await write();
+    cluster.crash(3, 'kept');
+    const got = collect(client.stateMachine(1, { key: KEY }).live(KEY));
+    await cluster.advance(40_000);
+    expect(got).toEqual([]);
+    await cluster.restart(3);
+    await cluster.advance(10_000);
+    expect(got).toEqual([1]);
+  });
+
+  test('only a read with allSlots may leave out the slot', async () => {
+    const client = await startMoving();
+    const got = collect(client.stateMachine(1, { groupIdx: 2 }).live(KEY));
+    await write();
+    await move(2);
+    await cluster.advance(200);
+    expect(got).toEqual([0, 'SLOT_REQUIRED']);
+    const read = (options) => cluster.complete(cluster.node(1).read(2, 1, KEY, options));
+    await expect(read({})).rejects.toMatchObject({ code: 'SLOT_REQUIRED' });
+    expect((await read({ allSlots: true })).result).toBe(1);
+  });
 });
 
 test('HTTP sends the results as server-sent events', async () => {
