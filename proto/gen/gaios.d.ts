@@ -2210,6 +2210,9 @@ export namespace gaios {
             /** Facts storedUpTo. */
             storedUpTo: number;
 
+            /** Facts cannotLead. */
+            cannotLead: boolean;
+
             /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @param message Facts message or plain object to encode
@@ -2266,6 +2269,9 @@ export namespace gaios {
 
                 /** Facts storedUpTo */
                 storedUpTo?: number;
+
+                /** Facts cannotLead */
+                cannotLead?: boolean;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -5569,6 +5569,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [bytesTotal] Facts bytesTotal
              * @property {number} [loadSteps] Facts loadSteps
              * @property {number} [storedUpTo] Facts storedUpTo
+             * @property {boolean} [cannotLead] Facts cannotLead
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -5690,6 +5691,14 @@ export const gaios = $root.gaios = (() => {
             Facts.prototype.storedUpTo = 0;
 
             /**
+             * Facts cannotLead.
+             * @member {boolean} cannotLead
+             * @memberof gaios.v1.Facts
+             * @instance
+             */
+            Facts.prototype.cannotLead = false;
+
+            /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Facts
@@ -5727,6 +5736,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 10, wireType 1 =*/81).double(message.loadSteps);
                 if (message.storedUpTo != null && $Object.hasOwnProperty.call(message, "storedUpTo") && !$Object.is(message.storedUpTo, 0))
                     writer.uint32(/* id 11, wireType 1 =*/89).double(message.storedUpTo);
+                if (message.cannotLead != null && $Object.hasOwnProperty.call(message, "cannotLead") && message.cannotLead !== false)
+                    writer.uint32(/* id 12, wireType 0 =*/96).bool(message.cannotLead);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5873,6 +5884,15 @@ export const gaios = $root.gaios = (() => {
                                 message.storedUpTo = value;
                             else
                                 delete message.storedUpTo;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.cannotLead = value;
+                            else
+                                delete message.cannotLead;
                             continue;
                         }
                     }

@@ -74,6 +74,12 @@ export const duration: Field<number, number> = {
 
 export const flag: Field<boolean, boolean> = { decode: (wire) => wire };
 
+/** False on the wire, and undefined in our messages, if it is not set. */
+export const flagIfSet: Field<true | undefined, boolean> = {
+  decode: (wire) => wire || undefined,
+  encode: (value) => value === true,
+};
+
 /** Decoded as a view of the payload. */
 export const bytesUpTo = (bytesMax: number): Field<Uint8Array, Uint8Array> => ({
   decode: (wire, name) => {

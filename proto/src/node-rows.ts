@@ -25,6 +25,7 @@ import {
   duration,
   type Field,
   flag,
+  flagIfSet,
   gid,
   group,
   instance,
@@ -135,6 +136,7 @@ const factSpecs: Specs<FactMessageMap> = {
     bytesTotal: counterIfAny,
     loadSteps: counterIfAny,
     storedUpTo: counterIfAny,
+    cannotLead: flagIfSet,
   },
 };
 

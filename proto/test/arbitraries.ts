@@ -210,6 +210,7 @@ const byFactKind: { readonly [K in FactMessageKind]: Arbitrary<FactMessageMap[K]
     bytesTotal: upTo(1, 2 ** 50),
     loadSteps: upTo(1, 2 ** 50),
     storedUpTo: upTo(1, 2 ** 50),
+    cannotLead: fc.constantFrom(true, undefined),
   }),
 };
 

@@ -24,6 +24,8 @@ export interface FactMessageMap {
     readonly loadSteps?: number | undefined;
     /** A replica that its code stalls has stored the log up to here as chosen. Only with `discover`. */
     readonly storedUpTo?: number | undefined;
+    /** The sender executes nothing new, so it would resign at once as leader. */
+    readonly cannotLead?: true | undefined;
   };
 }
 

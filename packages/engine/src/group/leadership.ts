@@ -61,7 +61,7 @@ interface LedGroup {
     'masterLeaseMs' | 'heartbeatIntervalMs' | 'electionTimeoutMs' | 'campaignTimeoutMs' | 'executeLagMs'
   >;
   readonly master: Pick<GroupMaster, 'isUsed' | 'transfer' | 'endAll'>;
-  readonly membership: { readonly without: Configuration | undefined };
+  readonly membership: { readonly without: Configuration | undefined; askHowFar(): void };
   readonly leads: boolean;
   readonly isStopped: boolean;
   readonly state: StateAndReason;
@@ -166,6 +166,11 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     return isHalted || isRestoring || lacksLog || this.#group.lacksRow;
   }
 
+  /** Whether a hand-over to this node would leave the group without a master. */
+  get cannotLead(): boolean {
+    return this.#isBlocked || this.#group.state.state === 'stalled';
+  }
+
   /** The group may have lost or found its leader. */
   changed(): void {
     this.#wasBlocked = this.#isBlocked;
@@ -224,6 +229,10 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
 
   peerLags(nodeId: number): boolean {
     return this.#shared.lag.peerLags(nodeId, this.groupIdx);
+  }
+
+  peerIsStalled(nodeId: number): boolean {
+    return this.#shared.whyStalled(nodeId, this.groupIdx) !== undefined;
   }
 
   /**
@@ -399,14 +408,18 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     this.#group.replica.drop(this.nowMs() + NOT_STANDING * this.#group.tuning.electionTimeoutMs);
   }
 
+  askWhoCanLead(): void {
+    this.#group.membership.askHowFar();
+  }
+
   transfer(nodeId: number): boolean {
     return this.#group.replica.transfer(nodeId);
   }
 
-  /** Hands the group over. If the group has a master, resolves when the new one is recorded. */
+  /** Hands the group over to a node that has asked for it. If the group has a master, resolves when the new one is recorded. */
   async yieldTo(nodeId: number): Promise<void> {
     const { master, tuning } = this.#group;
-    if (master.isUsed) await master.transfer(nodeId, { timeoutMs: tuning.campaignTimeoutMs });
+    if (master.isUsed) await master.transfer(nodeId, { timeoutMs: tuning.campaignTimeoutMs }, true);
     else this.transfer(nodeId);
   }
 
@@ -423,7 +436,8 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     const laggards = this.laggards();
     // Nothing is proposed until the successor knows the whole log, and it is not master until it has executed that log.
     // Learning is the quicker of the two.
-    const drawbacks = (id: number): number => (this.peerLags(id) ? 2 : 0) + (laggards.includes(id) ? 1 : 0);
+    const drawbacks = (id: number): number =>
+      (this.peerIsStalled(id) ? 4 : 0) + (this.peerLags(id) ? 2 : 0) + (laggards.includes(id) ? 1 : 0);
     return inRank(this.groupIdx, votersOf(this.view.configuration))
       .filter((nodeId) => this.isUp(nodeId))
       .toSorted((a, b) => drawbacks(a) - drawbacks(b) || this.#priorityOf(b) - this.#priorityOf(a));

@@ -1,6 +1,6 @@
 /**
- * One `transferMaster` call. The replica drains its window and hands over; the call resolves when the successor's
- * record is executed on this node. If the call ends before the replica has handed over, this node keeps leading.
+ * One `transferMaster` call. Nothing changes until the successor has said that it can lead. Then the replica drains its
+ * window and hands over; the call resolves when the successor's record is executed on this node. If the call ends before the replica has handed over, this node keeps leading.
  */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
@@ -17,6 +17,8 @@ export interface TransferHost {
     readonly transferTo: number;
   };
   nowMs(): number;
+  /** The answers go to `MasterTransfer.heard`. */
+  askWhoCanLead(): void;
   transfer(nodeId: number): boolean;
   keepLeading(): void;
 }
@@ -34,6 +36,8 @@ export class MasterTransfer implements Due {
   readonly #deadlines: Deadlines;
   readonly #call: TransferCall;
   readonly #fromVersion: number;
+  readonly #untilMs: number;
+  #phase: 'asking' | 'begun' | 'ended' = 'asking';
   #resolve!: () => void;
   #reject!: (error: GaiosError) => void;
 
@@ -52,12 +56,33 @@ export class MasterTransfer implements Due {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    deadlines.set(this, host.nowMs() + (call.timeoutMs ?? 0));
+    this.#untilMs = host.nowMs() + (call.timeoutMs ?? 0);
     call.signal?.addEventListener('abort', this, { once: true });
   }
 
+  /** Asks the successor whether it can lead, and gives it this long to answer. */
+  ask(answerMs: number): void {
+    this.#deadlines.set(this, Math.min(this.#untilMs, this.#host.nowMs() + answerMs));
+    this.#host.askWhoCanLead();
+  }
+
+  heard(nodeId: number, canLead: boolean): void {
+    if (this.#phase !== 'asking' || nodeId !== this.#call.to) return;
+    if (canLead) this.begin();
+    else this.end('TRANSFER_FAILED', `node ${nodeId} cannot execute the group now; its status says why`);
+  }
+
+  begin(): void {
+    const { to } = this.#call;
+    this.#phase = 'begun';
+    this.#deadlines.set(this, this.#untilMs);
+    if (this.#host.transfer(to)) return;
+    this.end('TRANSFER_FAILED', `node ${to} has no vote now, or this node has only just become leader`);
+  }
+
   onDue(): void {
-    this.end('TIMEOUT');
+    if (this.#phase === 'begun' || this.#host.nowMs() >= this.#untilMs) return this.end('TIMEOUT');
+    this.end('TRANSFER_FAILED', `node ${this.#call.to} does not answer for the group; this node remains the leader`);
   }
 
   /** For AbortSignal. */
@@ -71,6 +96,8 @@ export class MasterTransfer implements Due {
     if (recorded !== undefined && recorded.version > this.#fromVersion) {
       if (recorded.nodeId === this.#call.to) this.#done();
       else this.end('TRANSFER_FAILED', 'another node became master');
+    } else if (this.#phase === 'asking') {
+      if (role !== 'leader') this.end('NOT_MASTER');
     } else if (role === 'leader' && transferTo === 0)
       this.end('TRANSFER_FAILED', 'the other node could not take over in time; this node remains the leader');
   }
@@ -89,6 +116,7 @@ export class MasterTransfer implements Due {
   }
 
   #forget(): void {
+    this.#phase = 'ended';
     this.#deadlines.remove(this);
     this.#call.signal?.removeEventListener('abort', this);
   }

@@ -21,6 +21,7 @@ export interface MasterHost extends TransferHost {
   holdsLease(): boolean;
   isUp(nodeId: number): boolean;
   peerLags(nodeId: number): boolean;
+  peerIsStalled(nodeId: number): boolean;
   masterChanged(node: number, version: number): void;
 }
 
@@ -99,35 +100,34 @@ export class GroupMaster {
     throw new GaiosError('MASTER_NOT_USED', detail, { facts: { groupIdx } });
   }
 
-  /** Rejects with INVALID_ARGUMENT, NOT_MASTER, TRANSFER_FAILED, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED. */
-  async transfer(to: number, call: CallOptions): Promise<void> {
-    const { deadlines } = this.#node;
+  /**
+   * Rejects with INVALID_ARGUMENT, NOT_MASTER, TRANSFER_FAILED, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED.
+   * `hasAsked`: the successor has asked for the group, which says that it can lead.
+   */
+  async transfer(to: number, call: CallOptions, hasAsked = false): Promise<void> {
+    const { deadlines, options } = this.#node;
     const host = this.#host;
     this.#checkSuccessor(to);
     if (call.signal?.aborted === true) throw this.#failure('ABORTED', to, undefined, call.signal.reason);
     if (host.view.role !== 'leader') throw this.#failure('NOT_MASTER', to);
     if (this.#transfer !== undefined)
       throw this.#failure('TRANSFER_FAILED', to, 'another transfer is under way');
-    if (host.peerLags(to))
-      throw this.#failure(
-        'TRANSFER_FAILED',
-        to,
-        `the machines of node ${to} lag behind the log; try again when they have caught up`,
-      );
-    if (!host.transfer(to)) {
-      throw this.#failure(
-        'TRANSFER_FAILED',
-        to,
-        'the other node is not up, or this node has only just become leader',
-      );
-    }
+    const objection = this.#objectionTo(to);
+    if (objection !== undefined) throw this.#failure('TRANSFER_FAILED', to, objection);
     const transfer = new MasterTransfer(host, this.machine, deadlines, { to, ...call });
     this.#transfer = transfer;
+    if (hasAsked) transfer.begin();
+    else transfer.ask(options.tuning.campaignTimeoutMs);
     try {
       await transfer.settled;
     } finally {
       this.#transfer = undefined;
     }
+  }
+
+  /** A member has said how far it is. */
+  heard(nodeId: number, canLead: boolean): void {
+    this.#transfer?.heard(nodeId, canLead);
   }
 
   /** Called after a turn, which may have changed what a transfer waits for. */
@@ -159,6 +159,15 @@ export class GroupMaster {
   #changed(recorded: RecordedMaster, instanceId = recorded.version): void {
     if (instanceId <= this.#replayTo) this.#untold = [recorded];
     else this.#untold = appended(this.#untold, recorded);
+  }
+
+  /** Why a voter cannot take over, as far as this node knows without asking it. */
+  #objectionTo(to: number): string | undefined {
+    const host = this.#host;
+    if (!host.isUp(to)) return `node ${to} is not up`;
+    if (host.peerIsStalled(to)) return `the group is stalled on node ${to}, whose log says why; choose another node`;
+    if (!host.peerLags(to)) return undefined;
+    return `the machines of node ${to} lag behind the log; try again when they have caught up`;
   }
 
   #checkSuccessor(to: number): void {

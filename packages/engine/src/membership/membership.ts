@@ -66,10 +66,12 @@ interface MembershipGroup {
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly leadership: {
     readonly isKnown: boolean;
+    readonly cannotLead: boolean;
     transfer(nodeId: number): boolean;
     askedBy(nodeId: number): void;
     fortifiersCover(configuration: Configuration): boolean;
   };
+  readonly master: { heard(nodeId: number, canLead: boolean): void };
   refusal(forProposal: boolean): GaiosError | undefined;
   heardFrom(nodeId: number): void;
 }
@@ -346,6 +348,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { version } = this.current;
     const lacked = (this.answerOf(from.nodeId, -Infinity)?.chosenUpTo ?? 0) < version;
     const sent = this.#probe.answered(from, message);
+    this.#group.master.heard(from.nodeId, message.cannotLead !== true);
     if (this.awaitsAddition) {
       if (sent !== undefined && memberOf(sent, this.self.nodeId) !== undefined) this.#added();
       return this.#work();
@@ -369,6 +372,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#shared.sender.facts(nodeId, {
       ...this.own,
       ...ownBytes(this.#shared.longOperations),
+      ...(this.#group.leadership.cannotLead && { cannotLead: true }),
       configuration: isNews ? encodeMembership(configuration) : NO_BYTES,
     });
   }

@@ -70,16 +70,13 @@ test('if the group has stopped at its leader, others can read', async () => {
   }
 });
 
-test.each<readonly [how: string, leave: (leader: Node, to: number) => Promise<unknown>]>([
-  ['hands over', (leader, to) => leader.transferMaster(0, to)],
-  ['closes', (leader) => leader.close()],
-])('a leader %s while its successor lacks the machine: the third node leads', async (_how, leave) => {
+test('a leader closes while its successor lacks the machine: the third node leads', async () => {
   const { leader, others } = await start();
   const [successor, third] = others.map(({ nodeId }) => nodeId) as [number, number];
   cluster.crash(successor);
   await cluster.complete(cluster.boot(successor, { stateMachines: () => [] }));
   await cluster.advance(1_000);
-  await cluster.complete(leave(leader, successor).catch(() => {}));
+  await cluster.complete(leader.close());
   await cluster.until('the third one to lead', () => cluster.leaderOf(0)?.nodeId === third);
   const read = cluster.node(third).read(0, COUNTER, undefined);
   expect(await cluster.complete(read)).toMatchObject({ instanceId: expect.any(Number) });

@@ -399,7 +399,13 @@ describe('transferMaster', () => {
     const old = master();
     const { nodeId: to } = other();
     await cluster.advance(SUPPORT_MS);
-    isolate(to);
+    cluster.network.filter = ({ payload }) => {
+      const decoded = decodePayload(payload);
+      const isTransfer =
+        decoded.kind === 'messages' && decoded.messages.some((each) => each.message.kind === 'Transfer');
+      if (isTransfer) isolate(to);
+      return !isTransfer;
+    };
     expect(await failureOf(old.transferMaster(0, to))).toMatchObject({ code: 'TRANSFER_FAILED' });
     await cluster.until('a master', () => masters().length === 1);
     expect(master().nodeId).not.toBe(to);
@@ -445,9 +451,11 @@ describe('ifMasterVersion', () => {
     await start();
     const old = master();
     const { nodeId } = other();
+    const ifMasterVersion = versionOf(old);
     const transfer = old.transferMaster(0, nodeId);
-    // The window drains, so the proposal waits. Then it is handed to the successor.
-    const late = failureOf(add(old, 'a', { ifMasterVersion: versionOf(old) }));
+    await cluster.until('the master has stepped down', () => !old.isMaster(0));
+    // The record still has the old version. The proposal waits, and is handed to the successor.
+    const late = failureOf(add(old, 'a', { ifMasterVersion }));
     await cluster.complete(transfer);
     expect(await late).toMatchObject(moved);
   });

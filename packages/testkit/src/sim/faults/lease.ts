@@ -110,7 +110,7 @@ const transfer = (world: FaultyWorld, groupIdx: number, random: SeededRandom, st
   if (node === undefined || process === undefined) return;
   if (random.chance(0.3)) {
     const { links } = world;
-    steps.after(random.between(0, 2), () => steps.undo(links.block(leader, to)));
+    steps.after(random.between(0, 4), () => steps.undo(links.block(leader, to)));
     if (random.chance(0.5)) steps.undo(links.block(to, leader));
   }
   const controller = new AbortController();
