@@ -5,6 +5,7 @@ import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Charts } from './charts.tsx';
 import { Client, isUnauthorized, isWaiting } from './client.ts';
+import { ChangesNeed } from './command.tsx';
 import { Events } from './events.tsx';
 import { GroupCard } from './group.tsx';
 import { Groups } from './groups.tsx';
@@ -28,7 +29,7 @@ export const App = (): VNode => {
   }, [state, data?.clusterName]);
   useReloadAfterUpgrade(data?.version);
   return (
-    <>
+    <ChangesNeed.Provider value={data?.changesNeed ?? 'option'}>
       <header class="top">
         <img src="console/icon.svg" width={24} height={24} alt="" />
         <h1>Gaios</h1>
@@ -55,7 +56,7 @@ export const App = (): VNode => {
           {data && <Cards client={client} overview={data} isStale={error !== undefined} />}
         </main>
       )}
-    </>
+    </ChangesNeed.Provider>
   );
 };
 

@@ -5,7 +5,8 @@ import type { VNode } from 'preact';
 import { Access, askForValues, type Secret } from './access.tsx';
 import type { Client } from './client.ts';
 import { usePoll } from './hooks.ts';
-import { Command, GroupLink } from './parts.tsx';
+import { Command } from './command.tsx';
+import { GroupLink } from './parts.tsx';
 
 interface Props extends Secret, Pick<Overview, 'givenUp'> {
   readonly client: Client;

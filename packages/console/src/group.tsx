@@ -5,10 +5,11 @@ import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Secret } from './access.tsx';
 import { Refusal, type Client } from './client.ts';
+import { Command } from './command.tsx';
 import { capital, size, whole } from './format.ts';
 import { usePoll } from './hooks.ts';
 import { Log } from './log.tsx';
-import { colourOf, Command, Swatch } from './parts.tsx';
+import { colourOf, Long, Swatch } from './parts.tsx';
 
 interface Props extends Secret {
   readonly client: Client;
@@ -20,11 +21,12 @@ export const GroupCard = ({ client, groupIdx, nodes, secret, setSecret }: Props)
   const path = `/console/group?group=${groupIdx}`;
   const { data, error } = usePoll(() => client.json<GroupDetail>(path), [client, path]);
   const card = useRef<HTMLElement>(null);
+  // The card has its height only when it has its data.
   useEffect(() => {
     // Whoever walks the grid with the keys must not lose sight of it.
     if (location.hash !== '' && !document.activeElement?.matches('canvas:focus-visible'))
       card.current?.scrollIntoView({ block: 'nearest' });
-  }, [groupIdx]);
+  }, [groupIdx, data?.groupIdx]);
   const group = error instanceof Refusal ? undefined : data;
   const title = `Group ${group?.groupIdx ?? groupIdx}`;
   return (
@@ -38,9 +40,9 @@ export const GroupCard = ({ client, groupIdx, nodes, secret, setSecret }: Props)
       {error instanceof Refusal && <p class="error">{capital(error.message)}</p>}
       {group && (
         <>
-          {[...new Set([group.reason, ...group.membershipSteps])].map(
-            (line) => line && <p class="warn">{capital(line)}</p>,
-          )}
+          {linesOf(group).map((line) => (
+            <Long text={capital(line)} tone="warn" />
+          ))}
           <div class="pair">
             <Members group={group} nodes={nodes} />
             <Checkpoints {...group} />
@@ -52,11 +54,16 @@ export const GroupCard = ({ client, groupIdx, nodes, secret, setSecret }: Props)
   );
 };
 
-const Members = ({ group, nodes }: { group: GroupDetail; nodes: readonly NodeRow[] }): VNode => {
-  const { groupIdx, members, master } = group;
-  const successor = members.find(
-    ({ nodeId, role, state }) => nodeId !== master && role === 'voter' && state === 'up',
+/** This node's own stall is the `reason`. */
+const linesOf = ({ reason, members, membershipSteps }: GroupDetail): string[] => {
+  const stalls = members.map(
+    ({ nodeId, stall }) => stall && stall !== reason && `node ${nodeId} is stalled: ${stall}`,
   );
+  return [...new Set([reason, ...stalls, ...membershipSteps])].flatMap((line) => line || []);
+};
+
+const Members = ({ group, nodes }: { group: GroupDetail; nodes: readonly NodeRow[] }): VNode => {
+  const { members, master, transfer } = group;
   return (
     <div class="facts">
       <div class="scrolls">
@@ -90,23 +97,19 @@ const Members = ({ group, nodes }: { group: GroupDetail; nodes: readonly NodeRow
           </tbody>
         </table>
       </div>
-      {master !== 0 && successor && (
-        <Command
-          purpose="Move the master"
-          command={`gaios master transfer ${groupIdx} ${successor.nodeId}`}
-        />
-      )}
+      {transfer && <Command {...transfer} />}
     </div>
   );
 };
 
-const stateOf = ({ state, progress }: MemberRow): [tone: string, text: string] => {
+const stateOf = ({ state, stall, progress }: MemberRow): [tone: string, text: string] => {
+  if (stall !== undefined) return ['error', 'stalled'];
   if (state !== 'up') return [state === 'rebuilding' ? 'warn' : 'error', state];
   if (progress === undefined) return ['muted', 'up'];
   return progress.lag > 0 ? ['warn', `${whole(progress.lag)} behind`] : ['muted', 'keeps up'];
 };
 
-const Checkpoints = ({ groupIdx, checkpoints }: GroupDetail): VNode => (
+const Checkpoints = ({ checkpoints, checkpoint }: GroupDetail): VNode => (
   <div class="facts">
     <table aria-label="Checkpoints">
       <thead>
@@ -135,6 +138,6 @@ const Checkpoints = ({ groupIdx, checkpoints }: GroupDetail): VNode => (
         )}
       </tbody>
     </table>
-    {checkpoints && <Command purpose="Make one now" command={`gaios checkpoint create ${groupIdx}`} />}
+    {checkpoint && <Command {...checkpoint} />}
   </div>
 );

@@ -2,7 +2,7 @@
 
 import type { Grid, NodeRow } from 'gaios/console-data';
 import type { VNode } from 'preact';
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { cellsOf, describe, hasTrouble, layoutOf, moved, type Cell, type Layout } from './cells.ts';
 import { whole } from './format.ts';
 import { useTheme, useWidth, type Theme } from './hooks.ts';
@@ -15,6 +15,8 @@ const LABEL_PITCH = 30;
 const open = (groupIdx: number | string | undefined): void => {
   if (groupIdx !== undefined) location.hash = `group-${groupIdx}`;
 };
+
+const hasModifier = ({ altKey, ctrlKey, metaKey }: KeyboardEvent): boolean => altKey || ctrlKey || metaKey;
 
 export const Groups = (props: {
   grid: Grid;
@@ -37,12 +39,26 @@ export const Groups = (props: {
       draw(canvas.current, { cells, nodes, layout, width, theme, marked: [openedAt, cursor] });
   }, [cells, nodes, width, theme, openedAt, cursor]);
 
+  // In the grid, `N` only moves the cursor. Anywhere else, it opens that group.
+  useEffect(() => {
+    const pressed = (event: KeyboardEvent): void => {
+      const isForOthers =
+        event.defaultPrevented || event.target instanceof HTMLInputElement || hasModifier(event);
+      if (isForOthers || event.key.toLowerCase() !== 'n') return;
+      // The first group is open by default, and has not been found yet.
+      const next = cells[moved('n', location.hash === '' ? -1 : openedAt, cells, layout.columns) ?? -1];
+      if (next !== undefined && hasTrouble(next)) open(next.groupIdx);
+    };
+    addEventListener('keydown', pressed);
+    return () => removeEventListener('keydown', pressed);
+  });
+
   const under = ({ offsetX, offsetY }: MouseEvent): number => {
     const column = Math.floor(offsetX / layout.pitch);
     return column < layout.columns ? Math.floor(offsetY / layout.pitch) * layout.columns + column : -1;
   };
   const press = (event: KeyboardEvent): void => {
-    if (event.altKey || event.ctrlKey || event.metaKey) return;
+    if (hasModifier(event)) return;
     const at = pointed === undefined ? Math.max(0, openedAt) : cursor;
     const to = moved(event.key === 'N' ? 'n' : event.key, at, cells, layout.columns);
     if (to !== undefined) setCursor(to);
@@ -96,7 +112,8 @@ const Legend = ({ cells, nodes }: { cells: readonly Cell[]; nodes: readonly Node
       `node ${nodeId}`,
       masterOf,
     ]),
-    ['lag', 'a member lags', count(({ lag }) => lag > 0)],
+    ['lag', 'a member lags', count(({ condition, lag }) => lag > 0 && condition !== '!')],
+    ['lag', 'a member is stalled', count(({ condition }) => condition === '!')],
     ['idle', 'not running here', count(({ condition }) => condition === '-')],
     ['bad', 'not serving', count(({ condition }) => condition === 'x')],
   ];
@@ -155,7 +172,7 @@ const draw = (canvas: HTMLCanvasElement, { cells, nodes, layout, width, theme, m
     const { groupIdx, condition, master, lag } = cell;
     context.globalAlpha = hasTrouble(cell) ? 1 : paleness;
     const corner = cornerOf(at);
-    fill({ '+': colourOf(nodes, master), x: 'bad', '-': 'idle' }[condition], corner);
+    fill({ '+': colourOf(nodes, master), x: 'bad', '-': 'idle', '!': 'lag' }[condition], corner);
     // The bar grows with the digits of the lag. In a large cell it leaves the index readable.
     if (lag > 0) fill('lag', corner, Math.min(1, 0.5 + Math.log10(lag) / 8) * (isLarge ? 0.35 : 1));
     if (!isLarge) continue;

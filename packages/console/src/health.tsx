@@ -4,7 +4,8 @@ import type { Overview } from 'gaios/console-data';
 import type { ComponentChildren, VNode } from 'preact';
 import { isWaiting, Refusal } from './client.ts';
 import { capital, clockTime } from './format.ts';
-import { Command, GroupLink, PasswordForm } from './parts.tsx';
+import { Command } from './command.tsx';
+import { GroupLink, Long, PasswordForm } from './parts.tsx';
 
 /** Each state has a sign of its own, since not everybody can tell the colours apart. */
 const SIGNS = {
@@ -35,26 +36,23 @@ const Banner = (props: {
 
 export const HealthCard = ({ health, autopilot, notices, backups }: Overview): VNode => (
   <Banner state={health.level} sentence={health.sentence}>
-    {health.findings.map(({ text, groupIdx, remedy }, at) => (
-      <>
-        {(at > 0 || groupIdx !== undefined) && (
+    {health.findings.map(({ text, groupIdx, remedy, steps }, at) => (
+      <div class="facts">
+        {(at > 0 || !health.sentence.includes(text.slice(1))) && <Long text={`${capital(text)}.`} />}
+        {groupIdx !== undefined && (
           <p>
-            {at > 0 && `${capital(text)}. `}
-            {groupIdx !== undefined && (
-              <>
-                See <GroupLink groupIdx={groupIdx} />.
-              </>
-            )}
+            See <GroupLink groupIdx={groupIdx} />.
+            {steps !== undefined && ` The manual has the steps: ${steps}.`}
           </p>
         )}
-        {remedy && <Command purpose={remedy.when} command={remedy.command} />}
-      </>
+        {remedy && <Command {...remedy} />}
+      </div>
     ))}
     {autopilot.map((line) => (
       <p class="muted">{capital(line)}</p>
     ))}
     {notices.map((notice) => (
-      <p class="warn">{capital(notice)}</p>
+      <Long text={capital(notice)} tone="warn" />
     ))}
     {backups && <p class={backups.isOverdue ? 'warn' : 'muted'}>{backups.text}</p>}
     {backups?.log && <p class={backups.log.isOverdue ? 'warn' : 'muted'}>{backups.log.text}</p>}

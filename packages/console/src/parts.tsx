@@ -4,6 +4,7 @@ import type { NodeRow } from 'gaios/console-data';
 import type { VNode } from 'preact';
 
 const NODE_COLOURS = 8;
+const SHOWN_MAX = 400;
 
 /** The variable of the style sheet that holds the colour of a node. */
 export const colourOf = (nodes: readonly NodeRow[], nodeId: number): string => {
@@ -19,12 +20,16 @@ export const GroupLink = ({ groupIdx }: { groupIdx: number }): VNode => (
   <a href={`#group-${groupIdx}`}>group {groupIdx}</a>
 );
 
-/** The page changes nothing. It shows the command that does. */
-export const Command = ({ purpose, command }: { purpose: string; command: string }): VNode => (
-  <p class="command">
-    <span class="muted">{purpose}:</span> <code>{command}</code>
-  </p>
-);
+/** A text that may be as long as an error's message. Only its beginning shows until it is opened. */
+export const Long = ({ text, tone = '' }: { text: string; tone?: string }): VNode =>
+  text.length <= SHOWN_MAX ? (
+    <p class={tone}>{text}</p>
+  ) : (
+    <details class={`long ${tone}`}>
+      <summary>{text.slice(0, SHOWN_MAX)}</summary>
+      {text.slice(SHOWN_MAX)}
+    </details>
+  );
 
 /** Asks for a token or a secret, and empties its field at once. */
 export const PasswordForm = (props: {

@@ -3,7 +3,8 @@
 import type { ReleaseSummary } from 'gaios/console-data';
 import type { VNode } from 'preact';
 import { dateAndTime } from './format.ts';
-import { Command } from './parts.tsx';
+import { Command } from './command.tsx';
+import { Long } from './parts.tsx';
 
 const ROWS_MAX = 8;
 
@@ -42,7 +43,7 @@ export const Releases = ({ history, remarks }: ReleaseSummary): VNode => (
     </div>
     {remarks.map(({ level, text, remedy }) => (
       <div class="facts" key={text}>
-        <p class={level === 'info' ? '' : level}>{text}</p>
+        <Long text={text} tone={level === 'info' ? '' : level} />
         {remedy && <Command {...remedy} />}
       </div>
     ))}

@@ -75,11 +75,11 @@ needs('chromium')(
     await Promise.all(NODE_IDS.map(cluster.start));
     await expectText(status, HEALTHY);
 
-    // Node 2 tells the others that its machine is stuck. How far it is behind, they have to ask.
     cluster.propose([1, 2]);
-    await expectText(status, 'The cluster is degraded: group 0 is stalled on node 2. Stop any deployment.');
-    await expectText(members, /^2voter.*\d+ behind$/);
-    await expectText(card(page, 'Groups'), 'a member lags: 1');
+    await expectText(status, 'The cluster is degraded: group 0 is stalled on node 2.');
+    await expectText(status, /see the log of node 2.*Stop any deployment/);
+    await expectText(members, /^2voter.*stalled$/);
+    await expectText(card(page, 'Groups'), 'a member is stalled: 1');
   },
   TEST_MS,
 );

@@ -74,7 +74,7 @@ needs('chromium')(
       throw Object.assign(new Error(MARKUP), { code: 'SQLITE_IOERR' });
     };
     node.propose(7, text('stalls'), COUNTER).catch(() => {});
-    await expectText(page.getByRole('status'), /is stalled on node 1 .*<img src=x/);
+    await expectText(page.getByRole('status'), /is stalled on node 1.*<img src=x/);
     await expectText(card(page, 'Events'), MARKUP);
     expect(await page.locator('main img, header img[src=x], i').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
@@ -202,6 +202,38 @@ needs('chromium')(
     const machines = card(await openConsole(node.adminAddress), 'Machines');
     await expectText(machines.getByRole('row'), /^Shop id 1unknown1\?{4}$/);
     await expectText(machines, 'Shop is stalled or stopped on this node in group 0');
+  },
+  TEST_MS,
+);
+
+needs('chromium')(
+  'a link shows the card of its group, N finds the groups in trouble, and a long error leaves room',
+  async () => {
+    const machines = Array.from({ length: 400 }, () => new Counter());
+    const node = await runAlone({ groupCount: 400, stateMachines: (groupIdx) => [machines[groupIdx]] });
+    const page = await openConsole(node.adminAddress, 1280, 'console#group-377');
+    const expectInView = async (name) => {
+      await card(page, name).getByRole('table', { name: 'Members' }).waitFor();
+      await page.waitForTimeout(1_500);
+      const { y, height } = await card(page, name).getByRole('table', { name: 'Members' }).boundingBox();
+      expect([y >= 0, y + height <= 900]).toEqual([true, true]);
+    };
+    await expectInView('Group 377');
+
+    for (const groupIdx of [5, 390]) {
+      machines[groupIdx].broken = () => {
+        throw Object.assign(new Error('long '.repeat(500)), { code: 'SQLITE_IOERR' });
+      };
+      node.propose(groupIdx, text('stalls'), COUNTER).catch(() => {});
+    }
+    await expectText(card(page, 'Groups'), 'not serving: 2');
+    for (const name of ['Group 390', 'Group 5']) {
+      await page.keyboard.press('n');
+      await expectInView(name);
+    }
+    expect(await page.locator('.sentence').innerText()).toBe('2 of 400 groups are stalled on node 1.');
+    expect((await page.getByRole('status').boundingBox()).height).toBeLessThan(300);
+    for (const machine of machines) machine.broken = () => false;
   },
   TEST_MS,
 );

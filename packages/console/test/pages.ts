@@ -20,7 +20,7 @@ afterEach(async () => {
 afterAll(async () => (await browser)?.close(), TEST_MS);
 
 /** An error of the script, a breach of the policy, and a request that is no `GET` to the node fail the test. */
-export const openConsole = async (address: string | undefined, width = 1280): Promise<Page> => {
+export const openConsole = async (address: string | undefined, width = 1280, path = ''): Promise<Page> => {
   const page = await (await (browser ??= launchBrowser())).newPage({ viewport: { width, height: 900 } });
   closesLater(() => page.close());
   page.setDefaultTimeout(WAIT_MS);
@@ -33,7 +33,7 @@ export const openConsole = async (address: string | undefined, width = 1280): Pr
   await page.addInitScript(
     `addEventListener('securitypolicyviolation', (event) => noteOffence(event.violatedDirective))`,
   );
-  await page.goto(`http://${address}/`);
+  await page.goto(`http://${address}/${path}`);
   return page;
 };
 

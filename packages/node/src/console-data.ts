@@ -1,6 +1,7 @@
 /** `gaios/console-data`: the answers that the page of the console gets. */
 export type {
   Condition,
+  Credential,
   Entry,
   EventRow,
   FailureText,
@@ -14,6 +15,7 @@ export type {
   NodeRow,
   Overview,
   ReleaseSummary,
+  Remedy,
   SomeGroups,
   Top,
 } from '@gaios/operations/internal';

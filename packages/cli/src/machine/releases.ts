@@ -11,9 +11,11 @@ export const releasesText = (summary: ReleaseSummary | undefined, rowsMax = Infi
   const rows = summary.history
     .filter(({ state }, index) => index < rowsMax || state !== '')
     .map(({ number, hash, label, atMs, state }) => [number, hash, label, timeText(atMs), state]);
-  const remarks = summary.remarks.map(
-    ({ text, remedy }) => `${text}${remedy ? ` ${remedy.purpose}: \`${remedy.command}\`.` : ''}\n`,
-  );
+  const remarks = summary.remarks.map(({ text, remedy }) => {
+    if (remedy === undefined || text.includes(`\`${remedy.command}\``)) return `${text}\n`;
+    const { purpose, command, alsoAsks } = remedy;
+    return `${text} ${purpose}: \`${command}\`${alsoAsks ? `, with --admin for ${alsoAsks}, too` : ''}.\n`;
+  });
   const history = rows.length === 0 ? '' : table(['release', 'hash', 'label', 'since', 'state'], rows);
   return `\n${history}${remarks.join('')}`;
 };

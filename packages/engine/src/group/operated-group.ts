@@ -23,6 +23,7 @@ export interface OperatedGroup extends Readonly<Pick<Group, Facts>> {
   readonly executor: Readonly<Pick<Group['executor'], Progress | 'isStalled' | 'lacksLog'>>;
   readonly quorum: Pick<Group['quorum'], 'waitsFor'>;
   readonly leadership: Pick<Group['leadership'], 'isKnown'>;
+  readonly master: Pick<Group['master'], 'isUsed'>;
   readonly membership: Pick<
     Group['membership'],
     'steps' | 'own' | 'askHowFar' | 'answerOf' | 'told' | 'awaitsAddition' | 'without'

@@ -27,6 +27,16 @@ export interface StallFacts {
   readonly isSharedHere: boolean;
 }
 
+/** Why one member's replica is stalled, without users' values. */
+export interface StallCause {
+  readonly nodeId: number;
+  /** Equal for stalls at the same error of the same machine, also in different groups. */
+  readonly key: string;
+  /** 0: the stall is not at one entry. */
+  readonly instanceId: number;
+  readonly text: string;
+}
+
 /** Changes of many groups go into one message, ms. */
 const GATHER_MS = 100;
 /** A message may be lost, also the one that ends a stall. So it is repeated, and counts for a limited time, ms. */
@@ -102,6 +112,19 @@ export class StalledReplicas implements Due {
     const advice =
       group.condition.advice ?? (error instanceof GaiosError ? error.facts['advice'] : undefined);
     return { nodeIds, extent, advice: typeof advice === 'string' ? advice : ADVICE[extent] };
+  }
+
+  /** Of each stalled member. This node comes first, since it knows its own cause best. */
+  causes(group: Group): StallCause[] {
+    const { nodeId: self } = this.#node;
+    const all = [...this.#reports(group)].map(([nodeId, { smId, instanceId, cause }]) => {
+      const failure = `${machineInWords(smId)} cannot execute${instanceId === 0 ? '' : ` instance ${instanceId}`}`;
+      const what = cause === DIFFERS ? 'its state differs' : failure;
+      const text =
+        (nodeId === self && group.state.reason) || `${what}: see the log of node ${nodeId} for the cause`;
+      return { nodeId, key: `${smId} ${cause}`, instanceId, text };
+    });
+    return all.toSorted((a, b) => Number(b.nodeId === self) - Number(a.nodeId === self));
   }
 
   /** For a change of members that waits for this peer. Undefined if its replica is not known to be stalled. */

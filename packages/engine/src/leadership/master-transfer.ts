@@ -82,7 +82,10 @@ export class MasterTransfer implements Due {
 
   onDue(): void {
     if (this.#phase === 'begun' || this.#host.nowMs() >= this.#untilMs) return this.end('TIMEOUT');
-    this.end('TRANSFER_FAILED', `node ${this.#call.to} does not answer for the group; this node remains the leader`);
+    this.end(
+      'TRANSFER_FAILED',
+      `node ${this.#call.to} does not answer for the group; this node remains the leader`,
+    );
   }
 
   /** For AbortSignal. */

@@ -165,7 +165,8 @@ export class GroupMaster {
   #objectionTo(to: number): string | undefined {
     const host = this.#host;
     if (!host.isUp(to)) return `node ${to} is not up`;
-    if (host.peerIsStalled(to)) return `the group is stalled on node ${to}, whose log says why; choose another node`;
+    if (host.peerIsStalled(to))
+      return `the group is stalled on node ${to}, whose log says why; choose another node`;
     if (!host.peerLags(to)) return undefined;
     return `the machines of node ${to} lag behind the log; try again when they have caught up`;
   }

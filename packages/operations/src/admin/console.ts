@@ -60,11 +60,12 @@ const redirect = (location: string): Answer => ({ code: 302, body: { location },
 
 const dataOf = async (
   source: NodeConsole,
-  { valuesNeed }: ReadingRules,
+  { valuesNeed, changesNeed }: ReadingRules,
   path: string,
   query: URLSearchParams,
 ): Promise<Answer> => {
-  if (path === '/console/overview') return { code: 200, body: { ...(await source.overview()), valuesNeed } };
+  if (path === '/console/overview')
+    return { code: 200, body: { ...(await source.overview()), valuesNeed, changesNeed } };
   if (path === '/console/group') return { code: 200, body: source.group(groupOf(query)) };
   if (path !== '/console/log' && path !== '/console/values') return failure(404, 'not found');
   const entries = await source.entries(groupOf(query), path === '/console/values');

@@ -32,7 +32,7 @@ import { Reply } from './reply.ts';
 import { notFound, routes } from './routes.ts';
 import type { Action, AdminInternals, AdminSource } from './source.ts';
 import { PROGRESS_HEADER } from '../api/progress-header.ts';
-import { refusesValues, valuesNeedOf, type ReadingRules } from './values.ts';
+import { needsOf, refusesValues, type ReadingRules } from './values.ts';
 
 // An `import` reads all exports of the module, and `WebSocket` loads undici.
 const { createServer: createHttp } = process.getBuiltinModule('node:http');
@@ -84,11 +84,11 @@ export class AdminServer {
   readonly #gate: Gate;
   readonly #server: Server;
   readonly #connections = new Connections();
-  readonly #valuesNeed: ReadingRules['valuesNeed'];
+  readonly #needs: ReturnType<typeof needsOf>;
 
   private constructor(options: AdminOptions, ports: EarlyPorts) {
     const { token, secret, tls } = options;
-    this.#valuesNeed = valuesNeedOf(options);
+    this.#needs = needsOf(options);
     this.#clock = ports.clock;
     this.#whyWaiting = ports.whyWaiting ?? (() => undefined);
     const nodesOnRecord = (): readonly PeerAddress[] => this.#node?.ports.nodesOnRecord?.() ?? [];
@@ -179,7 +179,7 @@ export class AdminServer {
 
   get #readingRules(): ReadingRules {
     const { address } = this.#server.address() as AddressInfo;
-    return { gate: this.#gate, isOnLoopback: isLoopbackIp(address), valuesNeed: this.#valuesNeed };
+    return { gate: this.#gate, isOnLoopback: isLoopbackIp(address), ...this.#needs };
   }
 
   /** A client that never disconnects would occupy one of the few connections for good. */

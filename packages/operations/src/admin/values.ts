@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import { NO_BYTES, parseAddress } from '@gaios/sm-base';
 import { isLoopbackIp } from '@gaios/transport-ws';
-import type { LogTail } from '../console/data.ts';
+import type { Credential, LogTail } from '../console/data.ts';
 import { failure, type Answer } from './answer.ts';
 import type { Gate } from './access/gate.ts';
 
@@ -11,16 +11,17 @@ export interface ReadingRules {
   readonly gate: Gate;
   readonly isOnLoopback: boolean;
   readonly valuesNeed: LogTail['valuesNeed'];
+  readonly changesNeed: Credential;
 }
 
-export const valuesNeedOf = (options: {
+export const needsOf = (options: {
   readonly showsValues?: boolean | undefined;
   readonly secret?: unknown;
   readonly tls?: unknown;
-}): LogTail['valuesNeed'] => {
-  if (options.showsValues === true) return 'nothing';
-  if (options.secret !== undefined) return 'secret';
-  return options.tls === undefined ? 'option' : 'certificate';
+}): Pick<ReadingRules, 'valuesNeed' | 'changesNeed'> => {
+  const withoutSecret = options.tls === undefined ? 'option' : 'certificate';
+  const changesNeed = options.secret === undefined ? withoutSecret : 'secret';
+  return { changesNeed, valuesNeed: options.showsValues === true ? 'nothing' : changesNeed };
 };
 
 /**

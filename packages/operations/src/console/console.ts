@@ -25,6 +25,7 @@ import { RecentEvents } from './events.ts';
 import { healthOf, isOut, type GroupHealth } from './health.ts';
 import { machineRow, summarizeMachines, type SeenGroup } from './machines.ts';
 import { linksOf, nodeStateOf, type Reaches } from './reach.ts';
+import { groupCommands } from './group-commands.ts';
 import { summarizeReleases } from './releases.ts';
 import { isRoutineStep } from './routine.ts';
 import { summarizeStateMachines } from './state-machines.ts';
@@ -48,6 +49,8 @@ export class NodeConsole {
   readonly #events: RecentEvents;
   /** The last change that `#isSettling` has seen in each group, and when it first saw it. */
   readonly #changes = new WeakMap<OperatedGroup, { readonly change: string; readonly atMs: number }>();
+  /** When each group has last lost its leader. */
+  readonly #leaderLostMs = new WeakMap<OperatedGroup, number>();
   #shared: Promise<Overview> | undefined;
   #sharedUntilMs = Infinity;
 
@@ -59,7 +62,12 @@ export class NodeConsole {
     this.#events = new RecentEvents(runtime.ports.clock, (groupIdx, smId) =>
       smId < RESERVED_SM_ID ? machineNameOf(runtime.groups.at(groupIdx)?.machines.get(smId)) : undefined,
     );
-    runtime.telemetry.onLogged = (...logged) => this.#events.add(...logged);
+    runtime.telemetry.onLogged = (name, event, isRoutine) => {
+      this.#events.add(name, event, isRoutine);
+      const { groupIdx = 0, leader } = event as { readonly groupIdx?: number; readonly leader?: number };
+      const group = name === 'leaderChange' && leader === 0 ? runtime.groups.at(groupIdx) : undefined;
+      if (group !== undefined) this.#leaderLostMs.set(group, runtime.ports.clock.monotonicMs());
+    };
   }
 
   overview(): Promise<Overview> {
@@ -83,6 +91,12 @@ export class NodeConsole {
     const { state, reason } = group.state;
     const { minChosen, chosenUpTo } = group.view;
     const { checkpoints } = this.#runtime.checkpoints.status(groupIdx);
+    const causes = this.#runtime.stalls.causes(group);
+    const members = group.members.map((member) => {
+      const stall = causes.find(({ nodeId }) => nodeId === member.nodeId)?.text;
+      return { ...this.#memberRow(group, member), stall: stall && printable(stall) };
+    });
+    const stored = checkpoints?.notOfferedBy.length === 0 ? checkpoints.stored.toReversed() : undefined;
     return {
       groupIdx,
       kind: printable(group.bootstrap.kind),
@@ -91,11 +105,16 @@ export class NodeConsole {
       master: masterOf(group),
       minChosen,
       chosenUpTo,
-      members: group.members.map((member) => this.#memberRow(group, member)),
+      members,
       membershipSteps: [...group.membership.steps.values(), ...group.disk.lines].filter(
         (line) => !isRoutineStep(line),
       ),
-      checkpoints: checkpoints?.notOfferedBy.length === 0 ? checkpoints.stored.toReversed() : undefined,
+      checkpoints: stored,
+      ...groupCommands(this.#nodeId, this.#healthOf(group, this.#reaches()), {
+        members,
+        usesMaster: group.master.isUsed,
+        makesCheckpoints: stored !== undefined,
+      }),
     };
   }
 
@@ -290,6 +309,7 @@ export class NodeConsole {
     const isQuorum = (some: readonly number[]): boolean =>
       some.length === rows.length || quorumSystem(group.view.configuration).isQuorum(new Set(some));
     const full = live.filter((nodeId) => this.#runtime.space.isFull(nodeId));
+    const stall = this.#runtime.stalls.status(group);
     return {
       groupIdx: group.groupIdx,
       state,
@@ -301,10 +321,23 @@ export class NodeConsole {
       silent: those('silent'),
       catchingUp: this.#catchingUp(group, rows),
       isSettling: this.#isSettling(group),
+      isChangingMaster: master === 0 && state === 'running' && this.#isChangingMaster(group, rows),
       forks: group.audit.forks.status,
-      stall: this.#runtime.stalls.status(group),
+      stall,
+      stallCauses: (stall ? this.#runtime.stalls.causes(group) : []).map((each) => ({
+        ...each,
+        text: printable(each.text),
+      })),
       behind: rows.flatMap(({ nodeId, progress }) => (progress?.lag ? { nodeId, lag: progress.lag } : [])),
     };
+  }
+
+  /** A hand-over leaves a moment without a master, in which calls only wait. */
+  #isChangingMaster(group: OperatedGroup, rows: readonly MemberRow[]): boolean {
+    const { options, ports } = this.#runtime;
+    const sinceMs = ports.clock.monotonicMs() - (this.#leaderLostMs.get(group) ?? -Infinity);
+    const areUp = rows.every(({ role, state }) => role !== 'voter' || state === 'up');
+    return areUp && sinceMs < SETTLE_TIMEOUTS * options.tuning.electionTimeoutMs;
   }
 
   #catchingUp(group: OperatedGroup, rows: readonly MemberRow[]): number[] {
@@ -356,7 +389,8 @@ const masterOf = (group: OperatedGroup): number =>
 
 const conditionOf = (group: GroupHealth): Condition => {
   if (isOut(group)) return 'x';
-  return runs(group) ? '+' : '-';
+  if (!runs(group)) return '-';
+  return group.stall === undefined ? '+' : '!';
 };
 
 const gridOf = (groups: readonly GroupHealth[]): Grid => {

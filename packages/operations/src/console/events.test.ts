@@ -37,3 +37,13 @@ test('names a machine by its class, and a machine on bytes by its id', () => {
     ["Machine Orders cannot execute: see the node's log for the error", 1],
   ]);
 });
+
+test.each([10, 10_000])('%i groups that stay stalled have ten rows, and push no other event out', (count) => {
+  const { clock, events } = recent();
+  events.add('peerUp', { peer: { nodeId: 2 } });
+  for (; clock.nowMs < 60_000; clock.nowMs += 5_000)
+    for (let groupIdx = 0; groupIdx < count; groupIdx++)
+      events.add('stalled', { groupIdx, smId: 1, error: new Error('no') });
+  expect(events.rows.map(({ groupIdx }) => groupIdx)).toEqual([9, 8, 7, 6, 5, 4, 3, 2, 1, 0, undefined]);
+  expect(events.rows.map((row) => row.count)).toEqual([12 * (count - 9), ...Array(9).fill(12), 1]);
+});

@@ -132,7 +132,7 @@ test('lists every finding, the gravest first', () => {
     { text: 'group 1 has no master', groupIdx: 1 },
     {
       text: 'node 3 is down',
-      remedy: { when: 'If node 3 is gone for good', command: 'gaios member remove 3' },
+      remedy: { purpose: 'If node 3 is gone for good', command: 'gaios member remove 3' },
     },
     { text: 'node 2 is 5 instances behind in group 0', groupIdx: 0 },
   ]);
@@ -161,11 +161,55 @@ test('a fork comes first, and is told once, also if it has stopped the replica',
 
 test('a stall is told once, with what to do, and not as a lost master or a lag', () => {
   const stalled = (nodeIds, extent) => ({ stall: { nodeIds, extent, advice: 'Do this' }, ...lagging(3) });
-  const everywhere = { ...stalled([1, 2, 3], 'all'), state: 'stalled', reason: 'it threw', master: 0 };
+  const stallCauses = [{ nodeId: 1, key: 'a', instanceId: 7, text: 'it threw' }];
+  const everywhere = { ...stalled([1, 2, 3], 'all'), state: 'stalled', stallCauses, master: 0 };
   const text = 'group 1 is stalled on all voters (it threw). Do this';
   expect(health({ groups: [{}, everywhere] })).toMatchObject({ level: 'unavailable', findings: [{ text }] });
   expect(health({ groups: [stalled([2], 'some'), stalled([2], 'some')] })).toMatchObject({
     level: 'degraded',
     findings: [{ text: 'all 2 groups are stalled on node 2. Do this' }],
   });
+});
+
+const stalledBy = (key, text = `cause ${key}`) => ({
+  stall: { nodeIds: [2], extent: 'some', advice: 'Do this' },
+  stallCauses: [{ nodeId: 2, key, instanceId: 7, text }],
+});
+const textsOf = (groups) => health({ groups }).findings.map(({ text }) => text);
+
+test('each stall has its own cause, and the steps to take', () => {
+  const groups = [stalledBy('a'), stalledBy('b'), stalledBy('a')];
+  expect(textsOf(groups)).toEqual([
+    '2 of 3 groups are stalled on node 2 (cause a). Do this',
+    'group 1 is stalled on node 2 (cause b). Do this',
+  ]);
+  expect(health({ groups }).findings[1]).toMatchObject({
+    remedy: { command: 'gaios log dump --group 1 --from 7 --to 7' },
+    steps: expect.stringContaining('docs/recovery.md'),
+  });
+});
+
+test('each stopped replica has its own cause', () => {
+  const groups = ['a at 1', 'b at 1', 'a at 2'].map((reason) => ({ state: 'stopped', reason }));
+  expect(textsOf(groups)).toEqual([
+    '2 of 3 groups are stopped on node 1 (a at 1)',
+    'group 1 is stopped on node 1 (b at 1)',
+  ]);
+});
+
+test('a thousand causes make a few findings', () => {
+  const texts = textsOf(Array.from({ length: 1_000 }, (_, at) => stalledBy(String(at))));
+  expect([texts.length, texts.at(-1)]).toEqual([
+    6,
+    expect.stringMatching(/^995 of 1,000 groups .* other causes/),
+  ]);
+});
+
+test('a long error leaves the sentence short', () => {
+  const error = 'e'.repeat(2_500);
+  expect(health({ groups: [stalledBy('a', error)] })).toMatchObject({
+    sentence: 'The cluster is degraded: group 0 is stalled on node 2.',
+    findings: [{ text: expect.stringContaining(error) }],
+  });
+  expect(health({ groups: [{ forks: [{ nodeId: 2, text: error }] }] }).sentence.length).toBeLessThan(200);
 });

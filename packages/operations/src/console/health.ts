@@ -3,7 +3,7 @@
  * is that of `gaios status`. The console watches over time, so it adds the members that lag, and tells a fault from a change.
  */
 
-import type { ForkStatus, GroupState, StallStatus } from '@gaios/engine/internal';
+import type { ForkStatus, GroupState, StallCause, StallStatus } from '@gaios/engine/internal';
 import { printable } from '@gaios/sm-base';
 import { nodesInWords } from '@gaios/services/internal';
 import { counted, groupBy } from '@gaios/backups/util/internal';
@@ -31,8 +31,11 @@ export interface GroupHealth {
   readonly catchingUp?: readonly number[];
   /** The members have just changed, or one has begun to stop. A change of master and a short lag are no fault then. */
   readonly isSettling?: boolean;
+  /** All voters are up, and the last master has only just left. */
+  readonly isChangingMaster?: boolean;
   readonly forks?: readonly ForkStatus[];
   readonly stall?: StallStatus | undefined;
+  readonly stallCauses?: readonly StallCause[];
 }
 
 export interface ClusterFacts {
@@ -52,6 +55,11 @@ export interface ClusterFacts {
   /** Says that this node makes no progress in joining a group. */
   readonly stuck?: readonly string[];
 }
+
+/** The most characters of a finding in the sentence. */
+const HEADLINE_MAX = 140;
+/** Groups with further causes of the same kind share one finding. */
+const CAUSES_MAX = 5;
 
 const WHY_UNINFORMED = {
   closing: (nodeId: number) => `node ${nodeId} is stopping`,
@@ -89,8 +97,16 @@ export const healthOf = (facts: ClusterFacts): Health => {
     const sentence = `The cluster is healthy: ${every(facts.nodes.length, 'node', 'is up', 'are up')}, and ${served} a ${here < groups.length ? 'quorum' : 'master'}.`;
     return { level: 'healthy', sentence, findings };
   }
-  if (outages.length > 0) return { level: 'unavailable', sentence: `${capital(first.text)}.`, findings };
-  return { level: 'degraded', sentence: `The cluster is degraded: ${first.text}.`, findings };
+  const headline = headlineOf(first.text);
+  if (outages.length > 0) return { level: 'unavailable', sentence: `${capital(headline)}.`, findings };
+  return { level: 'degraded', sentence: `The cluster is degraded: ${headline}.`, findings };
+};
+
+/** A long finding has its cause in brackets, or goes on with advice. */
+const headlineOf = (text: string): string => {
+  if (text.length <= HEADLINE_MAX) return text;
+  const [first = ''] = text.split(/ \(|\. /, 1);
+  return first.length <= HEADLINE_MAX ? first : `${first.slice(0, HEADLINE_MAX)}…`;
 };
 
 /** The nodes that come or go in order. */
@@ -106,7 +122,10 @@ const changesInBrief = ({ groups, stopped = [], added = [] }: ClusterFacts): str
 /** A replica that is stopped, or elsewhere, knows nothing of a master. */
 const outageIn = (group: GroupHealth): Outage | undefined => {
   const outage = outageOf(group, group.hasQuorum, group.master);
-  const isExcused = group.isSettling === true || ['elsewhere', 'stopped'].includes(group.state);
+  const isExcused =
+    group.isSettling === true ||
+    group.isChangingMaster === true ||
+    ['elsewhere', 'stopped'].includes(group.state);
   return outage === 'leader' && isExcused ? undefined : outage;
 };
 
@@ -175,24 +194,59 @@ const forksOf = ({ groups }: ClusterFacts): Finding[] => {
   return [...found.values()];
 };
 
-/** One finding for each set of stalled nodes. */
+/** One finding for each cause. `say` gets no group if the causes are too many to tell. */
+const byCause = (
+  groups: readonly GroupHealth[],
+  causeOf: (group: GroupHealth) => string | undefined,
+  say: (some: readonly GroupHealth[], example: GroupHealth | undefined) => Finding[],
+): Finding[] => {
+  const alike = [...groupBy(groups, causeOf).values()];
+  const others = alike.slice(CAUSES_MAX).flat();
+  return [...alike.slice(0, CAUSES_MAX).flatMap((some) => say(some, some[0])), ...say(others, undefined)];
+};
+
+const OTHER_CAUSES = 'for other causes, which the page of each group shows';
+
+/** One finding for each set of stalled nodes, and each cause. */
 const stallsOf = (facts: ClusterFacts, extent: StallStatus['extent']): Finding[] => {
   const stalledIn = (group: GroupHealth): readonly number[] =>
     extent === 'all' ? (group.stall?.nodeIds ?? []) : stalledByError([group]);
+  const causeOf = (group: GroupHealth): StallCause | undefined =>
+    group.stallCauses?.find(({ nodeId }) => stalledIn(group).includes(nodeId));
   const stalled = facts.groups.filter(
     (group) => group.stall?.extent === extent && (extent === 'all' || stalledIn(group).length > 0),
   );
   const byNodes = groupBy(stalled, (group) =>
     extent === 'all' && stalledIn(group).length > 1 ? 'all voters' : nodesInWords(stalledIn(group)),
   );
-  return [...byNodes].flatMap(([where, some]) => {
-    const first = some.find(({ state }) => state === 'stalled') ?? some[0];
-    const why = inBrackets(first.state === 'stalled' ? first.reason : undefined);
-    // The reason of a fork has its own advice.
-    const advice = isStoppedByFork(first, facts.nodeId) ? '' : `. ${first.stall?.advice}`;
-    const verb = some.length === 1 ? 'is' : 'are';
-    return about(some, facts, (name) => `${name} ${verb} stalled on ${where}${why}${advice}`);
-  });
+  return [...byNodes].flatMap(([where, groups]) =>
+    byCause(
+      groups,
+      (group) => causeOf(group)?.key,
+      (some, example) => {
+        const are = `${some.length === 1 ? 'is' : 'are'} stalled on ${where}`;
+        if (example === undefined) return about(some, facts, (name) => `${name} ${are}, ${OTHER_CAUSES}`);
+        const cause = causeOf(example);
+        const why = inBrackets(cause?.text);
+        // The reason of a fork has its own advice.
+        if (isStoppedByFork(example, facts.nodeId))
+          return about(some, facts, (name) => `${name} ${are}${why}`);
+        const found = about(some, facts, (name) => `${name} ${are}${why}. ${example.stall?.advice}`);
+        return found.map((finding) => ({ ...finding, ...stepsOfStall(example.groupIdx, extent, cause) }));
+      },
+    ),
+  );
+};
+
+const stepsOfStall = (
+  groupIdx: number,
+  extent: StallStatus['extent'],
+  cause: StallCause | undefined,
+): Pick<Finding, 'remedy' | 'steps'> => {
+  const steps = `docs/recovery.md, "${extent === 'some' ? 'A node refuses new code' : 'A group is stalled'}"`;
+  const at = cause?.instanceId ?? 0;
+  const command = `gaios log dump --group ${groupIdx} --from ${at} --to ${at}`;
+  return { steps, ...(at > 0 && { remedy: { purpose: 'See the entry', command } }) };
 };
 
 const isCatchingUp = ({ catchingUp = [] }: GroupHealth, nodeId: number): boolean =>
@@ -205,10 +259,16 @@ const replicaFaults = (facts: ClusterFacts): Finding[] =>
       (state === 'joining' && isCatchingUp(group, facts.nodeId)) ||
       isStalledOn(group, facts.nodeId) ||
       isStoppedByFork(group, facts.nodeId);
-    const some = facts.groups.filter((group) => group.state === state && !isExplained(group));
-    const why = inBrackets(some[0]?.reason);
-    const verb = some.length === 1 ? 'is' : 'are';
-    return about(some, facts, (name) => `${name} ${verb} ${state} on node ${facts.nodeId}${why}`);
+    return byCause(
+      facts.groups.filter((group) => group.state === state && !isExplained(group)),
+      // The numbers are those of the group and its instances.
+      ({ reason }) => reason?.replace(/\d+/g, ''),
+      (some, example) => {
+        const why = example === undefined ? `, ${OTHER_CAUSES}` : inBrackets(example.reason);
+        const verb = some.length === 1 ? 'is' : 'are';
+        return about(some, facts, (name) => `${name} ${verb} ${state} on node ${facts.nodeId}${why}`);
+      },
+    );
   });
 
 const nodeFaults = ({
@@ -235,8 +295,8 @@ const nodeFaults = ({
   if (isManaged === true) return [{ text }, ...cuts];
   // A node must leave the groups that run elsewhere first, and `gaios status` knows how.
   const remedy = groups.some(({ state }) => state === 'elsewhere')
-    ? { when: 'To see the next step, ask all nodes', command: 'gaios status' }
-    : { when: `If node ${down[0]} is gone for good`, command: `gaios member remove ${down[0]}` };
+    ? { purpose: 'See the next step', command: 'gaios status', alsoAsks: 'every other node' }
+    : { purpose: `If node ${down[0]} is gone for good`, command: `gaios member remove ${down[0]}` };
   return [{ text, remedy }, ...cuts];
 };
 

@@ -49,18 +49,16 @@ test('a deployment names the voters that it waits for, whichever code the leader
 });
 
 test('nothing is guessed about nodes that were not asked, or about the code of a learner', () => {
-  expect(said(node(1, 'new'))).toEqual([
-    'Release new is on node 1, but is not the target. > gaios status --admin …',
-  ]);
+  expect(said(node(1, 'new'))).toEqual(['Release new is on node 1, but is not the target. > gaios status']);
   expect(said(node(1, 'old'), node(2, 'old'), node(3, 'old'), node(4, 'older'))).toEqual([
     'Release older is on node 4, but is not the target.',
   ]);
 });
 
-test('the command that confirms is named only once', () => {
+test('a confirmation comes with its command', () => {
   const message = 'for Users, the release lacks step 2. Run `gaios machine upgrade --confirm`';
   expect(said(node(3, 'new', { reason: 'confirmation', message, nodeIds: [], smId: 1 }))).toEqual([
-    `Release new is on node 3, but is not the target. F${message.slice(1)}.`,
+    `Release new is on node 3, but is not the target. F${message.slice(1)}. > gaios machine upgrade --confirm`,
   ]);
 });
 

@@ -69,8 +69,9 @@ const machinesOf = (nodes: readonly ReleasesOfNode[]): Placed[] => {
 };
 
 const SEE_WHY = { purpose: 'See why', command: 'gaios machine failures' };
+const RELEASE = { purpose: 'Release it', command: 'gaios machine upgrade' };
 const CONFIRM = { purpose: 'If that is safe, confirm it', command: 'gaios machine upgrade --confirm' };
-const ASK_ALL = { purpose: 'Ask all nodes what it waits for', command: 'gaios status --admin …' };
+const ASK_ALL = { purpose: 'Ask what it waits for', command: 'gaios status', alsoAsks: 'every other node' };
 
 /** One remark for each release that some node has, and that is not the target or has to wait. */
 const waitingReleases = (
@@ -108,11 +109,12 @@ const waitingReleases = (
   });
 };
 
-/** The messages of a manual upgrade and of a confirmation name their command themselves. */
 const waitRemark = ({ reason, message }: ReleaseWait): ReleaseRemark => {
   const text = printable(`${message.charAt(0).toUpperCase()}${message.slice(1)}.`);
   if (reason === 'trial') return { level: 'info', text };
-  return reason === 'migration' ? { level: 'error', text, remedy: SEE_WHY } : { level: 'warn', text };
+  if (reason === 'migration') return { level: 'error', text, remedy: SEE_WHY };
+  if (reason === 'held') return { level: 'warn', text, remedy: RELEASE };
+  return { level: 'warn', text, ...(reason === 'confirmation' && { remedy: CONFIRM }) };
 };
 
 /** A remark for each machine that the target lacks. Such machines are why an old release stays in force. */
