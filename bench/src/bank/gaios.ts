@@ -5,7 +5,7 @@ import type { Totals, Transfer } from './accounts.ts';
 import { connectAll, type Bank } from './bank.ts';
 import { MemoryBank } from './memory-bank.ts';
 import { SqliteBank } from './sqlite-bank.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 
 export interface GaiosTarget {
   readonly system: 'Gaios';

@@ -3,7 +3,7 @@
 import { connect } from '@gaios/client';
 import { Locks, ReplicatedMap } from '@gaios/recipes/client';
 import { EtcdClient } from '../peers/etcd-client.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 
 export interface Connection {
   /** Resolves with a number that each write raises by one. */

@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@gaios/client';
 import { commandOf, flagsOf, type Build } from '../harness/builds.ts';
-import { freePorts } from '../harness/work-dir.ts';
-import { TOKEN } from '../harness/token.ts';
+import { freePorts, TOKEN } from '../harness/work-dir.ts';
 import { oneZone, type FromAfar } from '../peers/relay.ts';
 import { Servers } from '../peers/servers.ts';
 

@@ -3,8 +3,7 @@
 import { connect, type Client } from '@gaios/client';
 import { Cluster, NODE_IDS, PORT_COUNT } from '../capacity/cluster.ts';
 import { BATCH, shops } from '../capacity/shops.ts';
-import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
-import { TOKEN } from '../harness/token.ts';
+import { freePorts, makeFolder, removeFolder, TOKEN } from '../harness/work-dir.ts';
 
 type Shop = Record<'fill' | 'pay', (id: number) => Promise<unknown>>;
 

@@ -1,10 +1,14 @@
-/** Folders for the data of a run, which are removed however the run ends, and free ports. */
+/** Folders for the data of a run, which are removed however the run ends, free ports, and the token of client ports. */
 
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+
+/** Benchmarks send a token, as programs must. Their nodes hold no real data. */
+export const TOKEN = 'the-token-of-the-benchmarks';
+export const AUTHORIZATION = `authorization: Bearer ${TOKEN}`;
 
 const WHOLE = { recursive: true, force: true, maxRetries: 3 };
 

@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { AUTHORIZATION } from '../harness/token.ts';
+import { AUTHORIZATION } from '../harness/work-dir.ts';
 
 export interface HttpAnswer {
   readonly status: number;

@@ -2,7 +2,7 @@
 
 import { StrictMachine, unchecked } from 'gaios';
 import { serveNode } from '../cluster/serve-node.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 
 class Counters extends StrictMachine {
   static readonly smId = 2;

@@ -3,7 +3,7 @@
 import { connect } from '@gaios/client';
 import { Queue } from '@gaios/recipes/client';
 import { requireFrom } from '../harness/programs.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 
 export type Target =
   | { readonly system: 'Gaios'; readonly address: string }

@@ -5,7 +5,7 @@ import { connect, type Handle } from '@gaios/client';
 import { Histogram } from '../harness/histogram.ts';
 import { runLoad, type LoadOptions } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 import type { MemoryAccounts } from './live-machines.ts';
 
 export type Store = 'memory' | 'sqlite';

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { serveNode } from '../cluster/serve-node.ts';
 import { runWrites, type LoadOptions } from '../harness/load.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 import { StrictCounter } from './strict-counter.ts';
 
 const VALUE = new Uint8Array(randomBytes(100));

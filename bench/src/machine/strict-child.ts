@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { isRejection, type CallError } from 'gaios';
 import { serveNode } from '../cluster/serve-node.ts';
 import { runLoad, runWrites, type Call, type LoadOptions, type LoadResult } from '../harness/load.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 import { StrictCounter } from './strict-counter.ts';
 
 const VALUE = new Uint8Array(randomBytes(100));

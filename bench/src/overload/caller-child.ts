@@ -2,7 +2,7 @@
 
 import { connect, type Client } from '@gaios/client';
 import { serveChild } from '../harness/serve-child.ts';
-import { AUTHORIZATION, TOKEN } from '../harness/token.ts';
+import { AUTHORIZATION, TOKEN } from '../harness/work-dir.ts';
 import { HttpConnection } from '../http/connection.ts';
 import { loadHandlers, offerBeside, type Call, type Offer, type Target } from './offer.ts';
 

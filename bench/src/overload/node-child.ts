@@ -3,7 +3,7 @@
 import { serveNode } from '../cluster/serve-node.ts';
 import { loadHandlers } from './offer.ts';
 import { Spinning } from './on-thread.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 
 class OnMainThread extends Spinning {
   override readonly smId = 3;

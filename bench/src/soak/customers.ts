@@ -6,7 +6,7 @@ import { Queue } from '@gaios/recipes/client';
 import { isRejection } from 'gaios';
 import { Activities, type Tallies } from './activities.ts';
 import { SHOP, type Shop } from './project.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 
 export const STOCK = 10 ** 15;
 const OPTIONS = { token: TOKEN, timeoutMs: 60_000 };

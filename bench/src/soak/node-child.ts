@@ -12,7 +12,7 @@ import { Activities } from './activities.ts';
 import { BACKUPS_KEPT, type ProcessUse } from './growth.ts';
 import { archiveIn, machinesIn, SHOP, STORE, STORE_GROUP, type Shop } from './project.ts';
 import { followTimers } from './timers.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 
 const BACKUP_EVERY_MS = 30_000;
 const MiB = 2 ** 20;

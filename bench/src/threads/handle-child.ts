@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { connect, type Client } from '@gaios/client';
 import { runWrites } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
-import { TOKEN } from '../harness/token.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 import { BYTE_COUNTER, StrictCounter } from './handle-server.ts';
 
 export interface HandleLoad {

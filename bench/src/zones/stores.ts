@@ -3,8 +3,7 @@
 import { connect } from '@gaios/client';
 import { startGaiosServers } from '../clients/gaios-servers.ts';
 import type { Build } from '../harness/builds.ts';
-import { freePorts } from '../harness/work-dir.ts';
-import { TOKEN } from '../harness/token.ts';
+import { freePorts, TOKEN } from '../harness/work-dir.ts';
 import { HttpConnection } from '../http/connection.ts';
 import { EtcdClient } from '../peers/etcd-client.ts';
 import { startEtcd } from '../peers/etcd.ts';
