@@ -25,8 +25,12 @@ import {
   type CheckpointScenarioName,
 } from '../model/scenarios-checkpoints.ts';
 import type { Core, ModelBounds } from '../model/setup.ts';
-import { checkSkips, skipScenarios, type SkipScenarioName } from '../model/skips.ts';
+import { checkSkips, skipScenarios, type SkipReport, type SkipScenarioName } from '../model/skips.ts';
+import { slotModelBugs, type SlotModelBug } from '../slots/model.ts';
+import { checkSlots, slotScenarios, type SlotScenarioName } from '../slots/model-search.ts';
 
+const SLOT_NAMES = Object.keys(slotScenarios) as SlotScenarioName[];
+const SLOT_BUGS = Object.keys(slotModelBugs) as SlotModelBug[];
 const SKIP_NAMES = Object.keys(skipScenarios) as SkipScenarioName[];
 
 /** Bounds and limits: name, default, description. */
@@ -63,6 +67,7 @@ const { values } = parseArgs({
     change: { type: 'string' },
     checkpoint: { type: 'string' },
     skip: { type: 'string' },
+    slots: { type: 'string' },
     plant: { type: 'string', multiple: true },
     script: { type: 'string' },
     save: { type: 'string' },
@@ -147,6 +152,9 @@ const help = (): string =>
     '  --checkpoint NAME  start with truncated logs and checkpoints, with default bounds of its own:',
     ...describeCheckpointScenarios().map((line) => `    ${line}`),
     `  --skip NAME  explore the decision on a skip instead, limited by --states: ${SKIP_NAMES.join(', ')}`,
+    `  --slots NAME  explore the move of a slot instead, limited by --states: ${SLOT_NAMES.join(', ')}`,
+    '    With it, --plant takes one of these:',
+    ...Object.entries(slotModelBugs).map(([name, does]) => `    ${name}: ${does}`),
     `  --plant NAME  break a rule first: ${Object.keys(modelMutations).join(', ')}`,
     '  --script FILE  continue after the steps in this file, one per line (src/model/script.ts)',
     '  --save FILE  write the shortest schedule that breaks a rule to this file, as a scenario',
@@ -193,8 +201,19 @@ const tellScenario = (on: Core, { setup }: Scenario, { sentence, script }: Viola
 };
 
 const exploreSkips = async (name: SkipScenarioName): Promise<void> => {
-  const { distinct, decided, isExhausted, violation } = await checkSkips(name, number('states'));
-  console.log(`${count(distinct)} distinct states, ${count(decided)} with a decided skip`);
+  const result = await checkSkips(name, number('states'));
+  console.log(`${count(result.distinct)} distinct states, ${count(result.decided)} with a decided skip`);
+  conclude(result);
+};
+
+const exploreSlots = (name: SlotScenarioName): void => {
+  const bug = given['plant'] === undefined ? undefined : oneOf('plant', String(given['plant']), SLOT_BUGS);
+  const result = checkSlots({ ...slotScenarios[name], bug }, number('states'));
+  console.log(`${count(result.distinct)} distinct states, ${count(result.moved)} with a moved slot`);
+  conclude(result);
+};
+
+const conclude = ({ isExhausted, violation }: Pick<SkipReport, 'isExhausted' | 'violation'>): void => {
   if (violation === undefined) return console.log(`no violation; ${isExhausted ? '' : 'NOT '}exhausted`);
   console.log([`VIOLATION: ${violation.sentence}`, ...violation.script].join('\n'));
   process.exitCode = 1;
@@ -203,6 +222,7 @@ const exploreSkips = async (name: SkipScenarioName): Promise<void> => {
 const main = async (): Promise<void> => {
   if (flag('help')) return console.log(help());
   if (given['skip'] !== undefined) return exploreSkips(oneOf('skip', given['skip'], SKIP_NAMES));
+  if (given['slots'] !== undefined) return exploreSlots(oneOf('slots', given['slots'], SLOT_NAMES));
   const [on, scenario] = [await coreOf(), scenarioOf()];
   const result = checkModel(on, scenario, {
     depthMax: number('depth'),
