@@ -252,7 +252,7 @@ ${NOTE}`,
               words(`seed stateMachine workload machines from clients performers invariant check globalInvariant globalCheck
               mayFail reset nodes groups simulatedMs operationsPerSecond faults mix majority atLeast shrink print`),
           },
-          ...words('ClientContext GlobalState runScenario'),
+          ...words('Workload AllGroups ClientContext GlobalState runScenario'),
         ],
       },
       {

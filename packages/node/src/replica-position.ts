@@ -1,6 +1,6 @@
 /** The part of a group's status that is cheap to read. The simulator asks for it after almost every event. */
 
-import type { Group } from '@gaios/engine/internal';
+import type { Group, SlotTable } from '@gaios/engine/internal';
 import type { GroupStatus } from '@gaios/services/internal';
 
 export type ReplicaPosition = Pick<
@@ -8,6 +8,7 @@ export type ReplicaPosition = Pick<
   'state' | 'leader' | 'ballot' | 'chosenUpTo' | 'executedUpTo'
 > & {
   readonly checksum: number;
+  readonly slots: SlotTable;
 };
 
 export const positionOf = ({ state: { state }, view, executor }: Group): ReplicaPosition => ({
@@ -17,4 +18,5 @@ export const positionOf = ({ state: { state }, view, executor }: Group): Replica
   chosenUpTo: view.chosenUpTo,
   executedUpTo: executor.executedUpTo,
   checksum: executor.checksum,
+  slots: executor.slots,
 });

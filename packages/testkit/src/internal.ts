@@ -15,6 +15,8 @@ export { WHEN_QUIET, type InternalOptions, type Phase } from './sim/internal-opt
 export { MachineClock } from './sim/machine/clock.ts';
 export { Process } from './sim/machine/process.ts';
 export type { Outsiders } from './sim/outsiders.ts';
+export { ownerIn, type Cut } from './sim/sharded/history.ts';
+export { wholeHistory } from './sim/sharded/sharded-run.ts';
 export { runWithOutsiders } from './sim/simulate.ts';
 export { construct, stateIn } from './sim/typed/objects.ts';
 export { Releases, type Objection } from './sim/typed/releases.ts';

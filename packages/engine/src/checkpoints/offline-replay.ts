@@ -11,6 +11,7 @@ import type { FrozenGroup, ReplayOperation, StoredCheckpoint } from '@gaios/chec
 import { declarationOf } from '../execution/declarations.ts';
 import { freezeFramework, restoreFramework } from '../execution/framework-state.ts';
 import { ReplayState } from '../execution/replay-state.ts';
+import type { SlotTable } from '../slots/slot-table.ts';
 import { CheckpointMarker } from './marker.ts';
 import { SecondState } from './replay.ts';
 import { baseOf, candidates } from './startup.ts';
@@ -66,6 +67,10 @@ export class OfflineState {
       each.smId === smId ? { ...each, version, versionSteps } : each,
     );
     this.#state.restore({ ...snapshot, declarations });
+  }
+
+  get slots(): SlotTable {
+    return this.#state.slots;
   }
 
   get checksum(): number {

@@ -76,6 +76,7 @@ export type { Failure } from './cluster/watcher.ts';
 export {
   KvWorkload,
   registerModel,
+  type AllGroups,
   type ClientCall,
   type KeyOperation,
   type KvWorkloadOptions,

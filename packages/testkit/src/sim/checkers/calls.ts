@@ -25,6 +25,9 @@ export type CallEnd =
   | { readonly kind: 'ok'; readonly results: readonly CallResult[] }
   | { readonly kind: 'failed'; readonly outcome: Outcome | undefined; readonly code: string };
 
+/** Whether a call with this error goes on at the slot's present place. */
+export const isOfMove = (code: string): boolean => code === 'SLOT_MOVED' || code === 'SLOT_REQUIRED';
+
 export class Calls {
   readonly #operations: Operations;
   readonly #open = new Map<number, ProposeCall>();
@@ -52,7 +55,7 @@ export class Calls {
     if (outcome === undefined) violated('calls', `call ${id} failed with ${code} and no outcome`);
     if (outcome === 'executed') this.#executed.push(call);
     if (outcome === 'not-executed') {
-      for (const value of call.values) this.#operations.refused(call.groupIdx, value);
+      for (const value of call.values) this.#operations.refused(call.groupIdx, value, isOfMove(code));
     }
   }
 

@@ -266,6 +266,11 @@ export class LogChecker {
     );
   }
 
+  /** The value of an instance that is known to be chosen. */
+  valueAt(instanceId: number): Uint8Array {
+    return Buffer.from(this.#watch.history.get(instanceId) ?? '', 'latin1');
+  }
+
   /** The chained checksum of an instance that is known to be chosen. */
   checksumAt(instanceId: number): number {
     return this.#checksums.get(instanceId) ?? 0;

@@ -4,6 +4,7 @@
  * within a group.
  */
 
+import { Drops } from './drops.ts';
 import { causesOf, LOADED_CAUSES, nodeOf, otherThan, textOfOperation } from './findings.ts';
 import { violated } from './violation.ts';
 
@@ -23,6 +24,10 @@ export interface ExecutedOperation extends Place {
   readonly state: string;
   /** The machine that executed the operation, if there may be several. */
   readonly smId?: number;
+  /** Set if it is a step in the move of a slot, which no client has proposed. */
+  readonly move?: 'import' | 'drop';
+  /** As in its context. */
+  readonly slot?: number;
 }
 
 /** The state of a machine after it has loaded a checkpoint. */
@@ -58,6 +63,8 @@ interface Proposed {
   executed: ExecutedOperation | undefined;
   /** The proposer was told that the value was not executed and never will be. */
   refused: boolean;
+  /** The reason was that its slot had moved. The slot may return, so the value may be proposed here again. */
+  hasLeft?: true;
 }
 
 const before = (a: Place, b: Place): boolean =>
@@ -81,6 +88,8 @@ export class Operations {
   readonly typed = new Set<number>();
   /** Hears of each operation of such a machine when the first replica has executed it. */
   onTyped: ((operation: ExecutedOperation) => void) | undefined;
+  /** Whether the user's own code proposes values, too. Nobody announces those, and they need not be unique. */
+  hasOtherProposers = false;
   /** The common history of each group. */
   readonly #canonical = new Map<number, ExecutedOperation[]>();
   /** The failed batch that reaches furthest into the log, by group. */
@@ -88,6 +97,7 @@ export class Operations {
   readonly #proposed = new Map<string, Proposed>();
   /** The values that `Machine`s have executed. Their nonces make them unique. */
   readonly #entries = new Set<string>();
+  readonly #drops = new Drops();
   readonly #orders = new Map<string, number>();
   /** The number of operations in the history that each life of a replica has passed. */
   readonly #progress = new Map<string, number>();
@@ -110,15 +120,17 @@ export class Operations {
     const order = (this.#orders.get(by) ?? 0) + 1;
     this.#orders.set(by, order);
     const key = `${groupIdx} ${value}`;
-    if (this.#proposed.has(key)) violated('workload', `the value ${JSON.stringify(value)} is proposed twice`);
+    const known = this.#proposed.get(key);
+    if (known !== undefined && known.hasLeft !== true) violated('workload', `the value ${JSON.stringify(value)} is proposed twice`);
     const node = `${nodeId}/${groupIdx}`;
     this.#proposed.set(key, { value, by, node, boot, order, executed: undefined, refused: false });
   }
 
   /** The proposer was told that its value was not executed and never will be. */
-  refused(groupIdx: number, value: string): void {
+  refused(groupIdx: number, value: string, hasLeft = false): void {
     const proposed = this.#of(groupIdx, value);
     proposed.refused = true;
+    if (hasLeft) proposed.hasLeft = true;
     if (proposed.executed !== undefined) this.#refusedButExecuted(proposed);
   }
 
@@ -260,6 +272,9 @@ export class Operations {
       );
     }
     if (this.typed.has(operation.smId ?? 0)) return this.#extendTyped(history, operation);
+    const isOfOthers = this.hasOtherProposers && !this.#proposed.has(`${operation.groupIdx} ${operation.value}`);
+    this.#drops.executed(operation);
+    if (operation.move !== undefined || isOfOthers) return void history.push(operation);
     const proposed = this.#of(operation.groupIdx, operation.value);
     if (proposed.executed !== undefined) {
       violated(

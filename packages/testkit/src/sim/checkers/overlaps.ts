@@ -17,6 +17,7 @@ const uses = new Map<PropertyKey, Use>([
   ['executeBatch', 'execute'],
   ['stateHash', 'execute'],
   ['query', 'query'],
+  ['exportSlot', 'query'],
   ['executeForCheckpoint', 'replay'],
   ['executeBatchForCheckpoint', 'replay'],
   ['lockCheckpointState', 'lock'],

@@ -3,10 +3,13 @@
  */
 
 import { GaiosError, type Outcome } from '@gaios/sm-base';
-import { bounded, session, type Consistency, type Node, type ProposeResult, type ReadResult } from 'gaios';
+import { bounded, session, type Consistency, type Node, type ProposeResult, type ReadOptions, type ReadResult } from 'gaios';
 import { SeededRandom } from '../../ports/seeded-random.ts';
+import { isOfMove } from '../checkers/calls.ts';
 import type { ReadCall } from '../checkers/reads.ts';
+import type { Route, Routes } from './routes.ts';
 import type { SimNode } from './sim-node.ts';
+import type { SlotMover } from './slot-mover.ts';
 import { textOfResult, textOfValue, type Watcher } from './watcher.ts';
 import type { ClientCall, Workload, WorkloadOperation } from '../workload/workload.ts';
 
@@ -48,11 +51,22 @@ export interface ClientsParts {
   readonly seed: number;
   readonly workload: Workload;
   readonly watcher: Watcher;
+  readonly routes: Routes;
+  readonly slotMover: SlotMover;
   readonly setTimer: (delayMs: number, callback: () => void) => void;
 }
 
 type Propose = Extract<WorkloadOperation, { kind: 'propose' }>;
 type Read = Extract<WorkloadOperation, { kind: 'read' }>;
+
+/** A call at one place. If its slot has moved, another attempt follows. */
+interface Attempt extends PlannedOperation, Route {
+  /** When the whole call times out, in true time. */
+  readonly endMs: number;
+}
+
+/** How long a call waits before it looks for its slot, ms. */
+const FOLLOW_MS = 15;
 
 /** What is requested from the node, and what the checker expects of the answer. */
 interface Asked {
@@ -74,7 +88,7 @@ export class Clients {
   #now = 0;
   /** The last instance that each session saw, by group and session. */
   readonly #sessions = new Map<string, number>();
-  /** Pending reads, and the process that each one waits for. */
+  /** Pending reads and searches for a slot, and the process that each one waits for. */
   readonly #reading = new Map<ClientCall, SimNode['process']>();
 
   constructor(parts: ClientsParts) {
@@ -102,20 +116,32 @@ export class Clients {
 
   /** If the process is paused, it receives the call when it resumes. */
   call(planned: PlannedOperation, at: SimNode): void {
-    const { seed, workload, watcher } = this.#parts;
+    const { seed, workload, watcher, routes, slotMover } = this.#parts;
     const { node, process } = at;
     if (node === undefined || process === undefined || !at.isUp) {
       this.counts.skipped++;
       return;
     }
-    const { groupIdx, index } = planned;
-    const operation = workload.operation(index, randomOf(seed, index));
-    const calledAt = ++this.#now;
-    const open = { returnedAt: Infinity, refused: false, results: [], instanceId: 0 };
-    const call: ClientCall = { groupIdx, operation, calledAt, ...open };
+    const operation = workload.operation(planned.index, randomOf(seed, planned.index));
+    let route: Route | undefined;
+    watcher.check(() => void (route = routes.of(operation, planned.groupIdx, process)));
+    if (route === undefined) return;
+    if (route.place !== undefined) slotMover.use(operation.smId, route.place.slot);
+    const open = { calledAt: ++this.#now, returnedAt: Infinity, refused: false, results: [], instanceId: 0 };
+    const call: ClientCall = { groupIdx: route.groupIdx, operation, ...open };
+    const attempt = { ...planned, ...route, endMs: watcher.nowMs + planned.timeoutMs };
+    this.#attempt(attempt, at, node, call, () => {
+      this.history.push(call);
+      this.counts[operation.kind === 'propose' ? 'proposals' : 'reads']++;
+    });
+  }
+
+  #attempt(planned: Attempt, at: SimNode, node: Node, call: ClientCall, onArrival: () => void): void {
+    const { watcher } = this.#parts;
+    const [{ groupIdx, index }, { operation }] = [planned, call];
     const arrived = (start: () => void): void =>
-      process.enter(() => {
-        this.history.push(call);
+      at.process?.enter(() => {
+        onArrival();
         start();
       });
     if (operation.kind === 'propose') return arrived(() => this.#propose(planned, at, node, call, operation));
@@ -130,8 +156,34 @@ export class Clients {
     arrived(() => this.#read(planned, at, node, call, operation, asked));
   }
 
+  /** Call after a refusal. Finds the slot, and makes another attempt there, unless the call's time is over. */
+  #follow(refused: Attempt, at: SimNode, node: Node, call: ClientCall): void {
+    const { watcher, routes, setTimer } = this.#parts;
+    const [{ process }, { smId, kind }] = [at, call.operation];
+    const leftMs = (): number => Math.ceil(refused.endMs - watcher.nowMs);
+    if (process === undefined || refused.place === undefined) return;
+    const { slot } = refused.place;
+    const search = async (): Promise<void> => {
+      const found =
+        leftMs() > 0 && (await node.locateSlot(smId, slot, { timeoutMs: leftMs() }).catch(() => undefined));
+      if (process.isDead) return;
+      if (!found || leftMs() <= 0) {
+        if (kind === 'propose') this.counts.notExecuted++;
+        return void this.#reading.delete(call);
+      }
+      const route = { groupIdx: found.groupIdx, place: { slot, epoch: found.epoch } };
+      routes.learn(process, smId, route);
+      this.#attempt({ ...refused, ...route, timeoutMs: leftMs() }, at, node, call, () => {
+        this.#reading.delete(call);
+        Object.assign(call, { groupIdx: route.groupIdx, refused: false });
+      });
+    };
+    this.#reading.set(call, process);
+    setTimer(FOLLOW_MS, () => process.enter(() => void search()));
+  }
+
   #propose(
-    planned: PlannedOperation,
+    planned: Attempt,
     at: SimNode,
     node: Node,
     call: ClientCall,
@@ -140,7 +192,6 @@ export class Clients {
     const { watcher } = this.#parts;
     const { groupIdx, index: id } = planned;
     const { nodeId, process } = at;
-    this.counts.proposals++;
     watcher.tell(nodeId, `client proposes #${id} to group ${groupIdx}`);
     const { lives: boot } = at;
     watcher.check(() => watcher.calls.began({ id, groupIdx, nodeId, boot, values: values.map(textOfValue) }));
@@ -160,7 +211,10 @@ export class Clients {
       };
     proposed.then(
       ifAlive((results) => this.#acknowledged(id, nodeId, call, results)),
-      ifAlive((error: unknown) => this.#failed(id, nodeId, call, error)),
+      ifAlive((error: unknown) => {
+        this.#failed(id, nodeId, call, error);
+        if (isOfMove(failureOf(error).code)) this.#follow(planned, at, node, call);
+      }),
     );
   }
 
@@ -182,16 +236,15 @@ export class Clients {
   #failed(id: number, nodeId: number, call: ClientCall, error: unknown): void {
     const { watcher } = this.#parts;
     const { code, outcome } = failureOf(error);
-    if (outcome === 'not-executed') this.counts.notExecuted++;
-    else this.counts.unknown++;
+    if (!isOfMove(code)) this.counts[outcome === 'not-executed' ? 'notExecuted' : 'unknown']++;
     call.refused = outcome === 'not-executed';
     watcher.tell(nodeId, `client: #${id} ${code} ${outcome}`);
     watcher.check(() => watcher.calls.ended(id, { kind: 'failed', code, outcome }));
   }
 
   #read(
-    planned: PlannedOperation,
-    { nodeId, life, process, disk }: SimNode,
+    planned: Attempt,
+    at: SimNode,
     node: Node,
     call: ClientCall,
     { smId, query, barrier = false }: Read,
@@ -199,7 +252,7 @@ export class Clients {
   ): void {
     const { watcher } = this.#parts;
     const { groupIdx, index: id } = planned;
-    this.counts.reads++;
+    const { nodeId, life, process, disk } = at;
     this.#reading.set(call, process);
     const log = watcher.logs[groupIdx];
     const isRemoved = log?.knowsRemoval(nodeId, disk.storageId) === true;
@@ -229,7 +282,10 @@ export class Clients {
         ['NOT_A_MEMBER', 'UNKNOWN_GROUP'].includes(code) &&
         node.status().groups.every((each) => each.groupIdx !== groupIdx);
       const isOut = code === 'NOT_A_MEMBER' && log?.removalOf(nodeId) !== undefined;
-      watcher.check(() => watcher.reads.failed(id, isNew || isMoved || isOut ? 'NO_QUORUM' : code));
+      // The slot is elsewhere, or the replica cannot tell yet where it is.
+      const isAway = planned.place !== undefined && (isOfMove(code) || code === 'UNAVAILABLE');
+      watcher.check(() => watcher.reads.failed(id, isNew || isMoved || isOut || isAway ? 'NO_QUORUM' : code));
+      if (isAway) this.#follow(planned, at, node, call);
     };
     const options = { consistency, ...this.#callOptions(planned) };
     const asked: Promise<ReadResult> = barrier
@@ -266,11 +322,12 @@ export class Clients {
     this.#sessions.set(key, Math.max(this.#sessions.get(key) ?? 0, instanceId));
   }
 
-  #callOptions({ timeoutMs, abortMs }: PlannedOperation): { timeoutMs: number; signal?: AbortSignal } {
-    if (abortMs === 0) return { timeoutMs };
+  #callOptions({ timeoutMs, abortMs, place }: Attempt): Pick<ReadOptions, 'timeoutMs' | 'signal' | 'place'> {
+    const options = { timeoutMs, ...(place && { place }) };
+    if (abortMs === 0) return options;
     const controller = new AbortController();
     this.#parts.setTimer(abortMs, () => controller.abort());
-    return { timeoutMs, signal: controller.signal };
+    return { ...options, signal: controller.signal };
   }
 }
 

@@ -16,6 +16,7 @@ import { machineFaults } from './state-machine.ts';
 import { membershipFaults } from './membership.ts';
 import { moveFaults } from './moves.ts';
 import { losable, type Shape } from '../cluster/shape.ts';
+import { slotFaults } from './slots.ts';
 import { storageFaults } from './storage.ts';
 
 export const faultAtlas = {
@@ -29,6 +30,7 @@ export const faultAtlas = {
   ...moveFaults,
   ...checkpointFaults,
   ...machineFaults,
+  ...slotFaults,
 };
 
 export type FaultKind = keyof typeof faultAtlas;
@@ -49,9 +51,11 @@ export const moveKinds = Object.keys(moveFaults) as FaultKind[];
 export const checkpointKinds = Object.keys(checkpointFaults) as FaultKind[];
 /** Faults of state machines, which runs draw apart from the others. */
 export const machineKinds = Object.keys(machineFaults) as FaultKind[];
+/** Moves of slots, for runs with `slots`. */
+export const slotKinds = Object.keys(slotFaults) as FaultKind[];
 /** All other faults. */
 export const plainKinds = faultKinds.filter(
-  (kind) => ![changeKinds, moveKinds, checkpointKinds, machineKinds].some((kinds) => kinds.includes(kind)),
+  (kind) => ![changeKinds, moveKinds, checkpointKinds, machineKinds, slotKinds].some((kinds) => kinds.includes(kind)),
 );
 
 export const faultRow = (kind: FaultKind): FaultRow => faultAtlas[kind];

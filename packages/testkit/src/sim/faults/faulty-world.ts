@@ -55,6 +55,8 @@ export interface FaultyWorld {
   readonly operator: ChangeRequests;
   /** Set in runs with `moves`. */
   readonly mover: MoveRequests | undefined;
+  /** Lets a node move a slot that clients use. `choice` decides the slot and its destination. False if none can move. */
+  moveSlot(nodeId: number, choice: number, pauseMs: number): boolean;
   /**
    * Remembers what the checkers know about the disk of a node. The returned functions tell them that the disk holds
    * this again.

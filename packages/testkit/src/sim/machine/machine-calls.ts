@@ -12,7 +12,7 @@ export interface CallsHost extends FilesHost {
 }
 
 /** The methods that may overlap with a checkpoint, and so may wait for its end. */
-export const OVERLAPPING: readonly PropertyKey[] = ['execute', 'executeBatch', 'query', 'stateHash'];
+export const OVERLAPPING: readonly PropertyKey[] = ['execute', 'executeBatch', 'query', 'exportSlot', 'stateHash'];
 
 /** The methods that the user has written, by the method that the node calls. */
 const WRITTEN: Readonly<Record<PropertyKey, string>> = {
@@ -26,7 +26,7 @@ const WRITTEN_IN_FOLDER: typeof WRITTEN = {
   ...WRITTEN,
   [OPEN_GROUP]: 'openStore or readPosition',
   [CLOSE_GROUP]: 'closeStore',
-  [WHILE_READABLE]: 'query or stateHash',
+  [WHILE_READABLE]: 'query, exportSlot or stateHash',
   executeBatch: 'applyBatch',
   pinCheckpointState: 'copyStore, closeStore or openStore',
   lockCheckpointState: 'copyStore',

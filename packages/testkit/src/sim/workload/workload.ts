@@ -4,13 +4,23 @@
  * change any other.
  */
 
+import type { Node } from 'gaios';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { ExecutedOperation } from '../checkers/operations.ts';
 import { checkLinearizable, type HistoryEntry, type Model } from '../checkers/linearizability.ts';
 import { violated } from '../checkers/violation.ts';
 import { applyKv, decodeKv, encodeKv, KV_SM_ID, type KvOperation } from './kv-machine.ts';
 
-export type WorkloadOperation =
+export type WorkloadOperation = WorkloadCall & {
+  /**
+   * The call goes to the group of this key, and follows its slot, as that of a handle does. A class with several
+   * `static groups` needs `key` or `groupIdx`. For other classes, the default is a random group.
+   */
+  readonly key?: string;
+  readonly groupIdx?: number;
+};
+
+type WorkloadCall =
   /** Each value must differ from the values of all other operations. Several values share one instance. */
   | { readonly kind: 'propose'; readonly smId: number; readonly values: readonly Uint8Array[] }
   | {
@@ -35,7 +45,8 @@ export type WorkloadConsistency =
 
 /** One operation of a client from call to return, for the checks of the workload. */
 export interface ClientCall {
-  readonly groupIdx: number;
+  /** The group that was called last, if the call has followed a slot. */
+  groupIdx: number;
   readonly operation: WorkloadOperation;
   /**
    * Positions on a common time line. `returnedAt` is Infinity if the call never returned, or if it is unknown whether
@@ -51,8 +62,27 @@ export interface ClientCall {
   instanceId: number;
 }
 
+/** The machines of all groups at one moment. No move is under way, so each key is in one group. */
+export interface AllGroups {
+  /** Whether this is a restored backup, in which work may be half done. Otherwise it is the end of the run. */
+  readonly isBackup: boolean;
+  /** Calls `query` in the group of the key. */
+  readonly read: <Result = unknown>(smId: number, key: string, query: unknown) => Promise<Result>;
+  /** Calls `query` in each group that has the machine, without a `slot`. */
+  readonly readAll: <Result = unknown>(smId: number, query: unknown) => Promise<Result[]>;
+}
+
+/** What the clients of a simulated `StateMachine` do, and what must hold. */
 export interface Workload {
+  /** Returns one call. Put `index` into its values, since all values of a run must be different. */
   operation(index: number, random: SeededRandom): WorkloadOperation;
+  /** Called at each start of a node. Begin your own tasks here, for example with `node.whileMaster`. */
+  started?(node: Node): void;
+  /**
+   * Must hold for all groups together, at the end and in each backup that the run has made. To fail the run, throw,
+   * reject or return false.
+   */
+  invariant?(all: AllGroups): unknown;
   /**
    * Checks the whole history of client calls against the operations that the replicas of each group have executed.
    * @throws SimViolation
