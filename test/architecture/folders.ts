@@ -269,6 +269,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'sim/cluster': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine'],
     'sim/faults': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine', 'sim/cluster'],
     'sim/majority': ['ports', 'sim/checkers', 'sim/cluster', 'sim/faults'],
+    'sim/sharded': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine', 'sim/cluster'],
     unit: ['ports', 'sim/typed'],
     'sim/typed': ['ports', 'conformance', 'sim/checkers', 'sim/machine', 'sim/cluster'],
     sim: [
@@ -280,6 +281,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'sim/cluster',
       'sim/faults',
       'sim/majority',
+      'sim/sharded',
       'sim/typed',
     ],
     '.': [
@@ -293,6 +295,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'sim/checkers',
       'sim/faults',
       'sim/machine',
+      'sim/sharded',
       'sim/typed',
     ],
   },
@@ -321,6 +324,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'request-ids': ['harness', 'leftovers'],
     bytes: ['harness', 'leftovers', 'request-ids'],
     versions: ['harness'],
+    slots: ['harness', 'archive'],
     purges: [],
     archive: ['harness'],
     identity: ['harness', 'leftovers'],
@@ -338,6 +342,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     messages: ['harness', 'purges'],
     releases: ['harness', 'machines'],
     search: [
+      'harness',
       'machines',
       'strict',
       'messages',
@@ -350,6 +355,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'bytes',
       'request-ids',
       'versions',
+      'slots',
       'purges',
       'archive',
       'identity',
@@ -412,7 +418,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'mutation',
       'planted',
     ],
-    cli: ['model', 'leases', 'mutation', 'planted'],
+    cli: ['model', 'slots', 'leases', 'mutation', 'planted'],
   },
   'bench/src': {
     harness: [],

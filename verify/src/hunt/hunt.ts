@@ -35,6 +35,7 @@ import type {
   ByDamage,
   ByForks,
   BySkips,
+  BySlots,
   ByIdentity,
   ByJournal,
   ByLaboratory,
@@ -185,6 +186,9 @@ const hunters = {
     return byWorkload<ByBytes>(draw, (scenario) => run(scenario))(by, limits);
   },
   backups: byWorkload<ByBackups>(workloads.backups.draw, (scenario) => workloads.backups.run(scenario)),
+  slots: byWorkload(workloads.slots.draw, (scenario, { name }: BySlots) =>
+    workloads[name ?? 'slots'].run(scenario),
+  ),
   versions: byWorkload(workloads.versions.draw, (scenario, { name }: ByVersions) =>
     workloads[name ?? 'versions'].run(scenario),
   ),

@@ -33,6 +33,7 @@ const effort = ({ detector, after }: Found): string => {
     callers: 'seed',
     bytes: 'seed',
     backups: 'seed',
+    slots: 'seed',
     versions: 'seed',
     purges: 'seed',
     archive: 'seed',

@@ -131,6 +131,12 @@ export interface ByBackups extends Omit<ByJournal, 'by'> {
   readonly by: 'backups';
 }
 
+/** Simulation of handles whose slots move: `pnpm sim --workload slots`. */
+export interface BySlots extends Omit<ByJournal, 'by'> {
+  readonly by: 'slots';
+  readonly name?: 'sqlite-slots';
+}
+
 /** Simulation of a second version of a machine on bytes: `pnpm sim --workload versions`. */
 export interface ByVersions extends Omit<ByJournal, 'by'> {
   readonly by: 'versions';
@@ -214,6 +220,7 @@ export type Detector =
   | ByCallers
   | ByBytes
   | ByBackups
+  | BySlots
   | ByVersions
   | ByPurges
   | ByArchive
@@ -280,6 +287,7 @@ export type Rule =
   | 'keys'
   | 'purges'
   | 'backups'
+  | 'slots'
   | 'archive'
   | 'identity'
   | 'autopilot'

@@ -2,6 +2,7 @@
 
 import { SeededRandom } from '@gaios/testkit';
 import { mixes, type Mix, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
+import { withRarerCheckpoints } from '../harness/rarer-checkpoints.ts';
 import { workloads, type Workload, type WorkloadName } from './workloads.ts';
 
 /** The lowest seed that also draws its workload. Lower seeds mean the workload `kv`, unless a flag names another. */
@@ -77,17 +78,4 @@ export const scenarioOf = (order: Order): Scenario => {
   return kind.workload !== 'kv' && random.chance(SHARES.rareCheckpoints)
     ? withRarerCheckpoints(scenario)
     : scenario;
-};
-
-const RARER = 5;
-
-/**
- * Stretches the intervals between checkpoints. A run would otherwise make hundreds, most of which test nothing new, and
- * those of a database are costly.
- */
-const withRarerCheckpoints = (scenario: Scenario): Scenario => {
-  const tuning = { ...scenario.tuning };
-  for (const name of ['checkpointEveryInstances', 'checkpointEveryBytes', 'checkpointEveryMs'] as const)
-    if (tuning[name] !== undefined) tuning[name] *= RARER;
-  return { ...scenario, tuning };
 };

@@ -40,6 +40,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   callers: ['compacted', 'IDEMPOTENCY_KEY_REUSED', 'IDEMPOTENCY_KEYS_FULL', 'shared entry', 'wrong hint'],
   bytes: ['unknown', 'not-executed'],
   backups: ['backup between two writes', 'failed backup', 'times checked'],
+  slots: ['move', 'thaw', 'discard', 'return', 'missing after unknown', 'backup under faults'],
   'request-ids': ['repeat after 10,000 clients'],
   versions: ['NOT_DEPLOYED', 'old code stops'],
   upgrade: ['went back too late'],

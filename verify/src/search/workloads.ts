@@ -21,6 +21,7 @@ import { namesOnPlatform, runOnPlatform, type OnPlatform } from '../platform-wor
 import { runPlatform } from '../platform/workload.ts';
 import { withPurges } from '../purges/operator.ts';
 import { drawSkipScenario, runSkip } from '../skips/workload.ts';
+import { drawSlotsScenario, runSlots } from '../slots/workload.ts';
 import { checkRestore } from '../releases/restore.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
 import { drawRequestIdsScenario, runRequestIds } from '../request-ids/workload.ts';
@@ -114,6 +115,16 @@ export const workloads = {
   ) as Record<OnPlatform, Workload>),
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
   backups: { draw: drawBackupsScenario, run: runBackups, needsCheckpoints: true } as Workload,
+  slots: {
+    draw: drawSlotsScenario,
+    run: runSlots.bind(undefined, 'slots'),
+    needsCheckpoints: true,
+  } as Workload,
+  'sqlite-slots': {
+    draw: drawSlotsScenario,
+    run: runSlots.bind(undefined, 'sqlite-slots'),
+    needsCheckpoints: true,
+  } as Workload,
   'request-ids': { draw: drawRequestIdsScenario, run: runRequestIds } as Workload,
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   order: { draw: drawTroubleScenario, run: runOrder } as Workload,

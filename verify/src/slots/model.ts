@@ -144,13 +144,22 @@ type Act = readonly [
 ];
 
 function* actsOf(driver: Driver, state: State, bounds: SlotBounds): Generator<Act> {
-  if (driver[0] === 'idle') return yield* beginnings(state, bounds);
-  yield ['dies', 'driver', {}];
-  if (driver[0] === 'move') return yield* expectations(driver[1], driver[2], state, bounds);
+  if (driver[0] !== 'idle') yield ['dies', 'driver', {}];
+  if (driver[0] === 'idle') yield* beginnings(state, bounds);
+  else if (driver[0] === 'move') yield* expectations(driver[1], driver[2], state, bounds);
+  else yield* actsOnRow(driver, state, bounds);
+}
+
+function* actsOnRow(
+  driver: Extract<Driver, { 0: 'row' | 'rows' }>,
+  state: State,
+  bounds: SlotBounds,
+): Generator<Act> {
   const [, group, own, isFresh] = driver;
   const [phase, epoch, peer] = own;
   if (phase === 'dropping') {
-    const sends: SentStep = state.data[group] === '' ? [group, ['gone', epoch, peer, ''], ''] : [group, own, DROP];
+    const sends: SentStep =
+      state.data[group] === '' ? [group, ['gone', epoch, peer, ''], ''] : [group, own, DROP];
     yield [`drops at ${group}`, 'driver', isFresh ? { sends } : {}];
   } else if (driver[0] === 'row') {
     const becomes: Driver = ['rows', group, own, isFresh, state.rows[peer]!, true];
@@ -191,7 +200,8 @@ const advance = (
   { data }: State,
   { bug }: SlotBounds,
 ): readonly [text: string, step: SentStep] | undefined => {
-  if (state === 'owned' && sourceEpoch === epoch) return ['freezes', [peer, ['leaving', epoch, group, ''], '']];
+  if (state === 'owned' && sourceEpoch === epoch)
+    return ['freezes', [peer, ['leaving', epoch, group, ''], '']];
   if (state === 'leaving' && sourceEpoch === epoch && pointer === group) {
     if (cursor === COPIED) return ['releases', [peer, ['dropping', epoch + 1, group, ''], '']];
     // Nothing guards the export, so it may see a slot that has thawed or is being dropped.

@@ -3,7 +3,7 @@
 import { violated } from './violation.ts';
 
 /** Far more than a slot of a simulation has keys, beside those of one for each operation. */
-const DROPS_MAX = 200;
+const DROPS_MAX = 100;
 
 export const DROP_ADVICE =
   "With `context.move === 'drop'`, it must delete keys of the slot, until exportSlot returns undefined.";
@@ -28,6 +28,9 @@ export class Drops {
     const drops = move === 'drop' ? (this.#inRow.get(id) ?? 0) + 1 : 0;
     this.#inRow.set(id, drops);
     if (drops > DROPS_MAX + this.#others)
-      violated('slot', `machine ${smId} in group ${groupIdx} keeps slot ${slot} after ${drops} drops. ${DROP_ADVICE}`);
+      violated(
+        'slot',
+        `machine ${smId} in group ${groupIdx} keeps slot ${slot} after ${drops} drops. ${DROP_ADVICE}`,
+      );
   }
 }

@@ -121,7 +121,8 @@ export class Operations {
     this.#orders.set(by, order);
     const key = `${groupIdx} ${value}`;
     const known = this.#proposed.get(key);
-    if (known !== undefined && known.hasLeft !== true) violated('workload', `the value ${JSON.stringify(value)} is proposed twice`);
+    if (known !== undefined && known.hasLeft !== true)
+      violated('workload', `the value ${JSON.stringify(value)} is proposed twice`);
     const node = `${nodeId}/${groupIdx}`;
     this.#proposed.set(key, { value, by, node, boot, order, executed: undefined, refused: false });
   }
@@ -272,7 +273,8 @@ export class Operations {
       );
     }
     if (this.typed.has(operation.smId ?? 0)) return this.#extendTyped(history, operation);
-    const isOfOthers = this.hasOtherProposers && !this.#proposed.has(`${operation.groupIdx} ${operation.value}`);
+    const isOfOthers =
+      this.hasOtherProposers && !this.#proposed.has(`${operation.groupIdx} ${operation.value}`);
     this.#drops.executed(operation);
     if (operation.move !== undefined || isOfOthers) return void history.push(operation);
     const proposed = this.#of(operation.groupIdx, operation.value);

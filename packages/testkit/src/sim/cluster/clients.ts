@@ -3,7 +3,15 @@
  */
 
 import { GaiosError, type Outcome } from '@gaios/sm-base';
-import { bounded, session, type Consistency, type Node, type ProposeResult, type ReadOptions, type ReadResult } from 'gaios';
+import {
+  bounded,
+  session,
+  type Consistency,
+  type Node,
+  type ProposeResult,
+  type ReadOptions,
+  type ReadResult,
+} from 'gaios';
 import { SeededRandom } from '../../ports/seeded-random.ts';
 import { isOfMove } from '../checkers/calls.ts';
 import type { ReadCall } from '../checkers/reads.ts';
@@ -182,13 +190,7 @@ export class Clients {
     setTimer(FOLLOW_MS, () => process.enter(() => void search()));
   }
 
-  #propose(
-    planned: Attempt,
-    at: SimNode,
-    node: Node,
-    call: ClientCall,
-    { smId, values }: Propose,
-  ): void {
+  #propose(planned: Attempt, at: SimNode, node: Node, call: ClientCall, { smId, values }: Propose): void {
     const { watcher } = this.#parts;
     const { groupIdx, index: id } = planned;
     const { nodeId, process } = at;

@@ -16,7 +16,8 @@ export const canMove = (machine: StateMachine): boolean =>
   machine.exportSlot !== undefined && keyGroupsOf(machine) > 0;
 
 /** It calls no machine. */
-const isBarrier = (operation: WorkloadOperation): boolean => operation.kind === 'read' && operation.barrier === true;
+const isBarrier = (operation: WorkloadOperation): boolean =>
+  operation.kind === 'read' && operation.barrier === true;
 
 export class Routes {
   readonly #groupCount: number;
@@ -50,7 +51,10 @@ export class Routes {
     const { smId, key, groupIdx } = operation;
     if (key === undefined) return { groupIdx: this.#withoutKey(operation) ?? drawn };
     if (typeof key !== 'string' || groupIdx !== undefined)
-      violated('routing', `the \`key\` of an operation for machine ${smId} must be a string, without \`groupIdx\``);
+      violated(
+        'routing',
+        `the \`key\` of an operation for machine ${smId} must be a string, without \`groupIdx\``,
+      );
     const groups = this.groupsOf(smId);
     if (groups > this.#groupCount)
       violated(
@@ -60,7 +64,9 @@ export class Routes {
     const first = groupOfKey(key, groups);
     if (!this.#movable.has(smId) || isBarrier(operation)) return { groupIdx: first };
     const slot = slotOfKey(key, groups);
-    return this.#learned.get(process)?.get(`${smId}/${slot}`) ?? { groupIdx: first, place: { slot, epoch: 0 } };
+    return (
+      this.#learned.get(process)?.get(`${smId}/${slot}`) ?? { groupIdx: first, place: { slot, epoch: 0 } }
+    );
   }
 
   learn(process: object, smId: number, route: Required<Route>): void {
@@ -70,11 +76,17 @@ export class Routes {
 
   #withoutKey(operation: WorkloadOperation): number | undefined {
     const { smId, groupIdx } = operation;
-    if (groupIdx !== undefined && !(Number.isInteger(groupIdx) && groupIdx >= 0 && groupIdx < this.#groupCount))
+    if (
+      groupIdx !== undefined &&
+      !(Number.isInteger(groupIdx) && groupIdx >= 0 && groupIdx < this.#groupCount)
+    )
       violated('routing', `an operation names group ${groupIdx}, but \`groups\` is ${this.#groupCount}`);
     if (isBarrier(operation)) return groupIdx;
     if (this.#movable.has(smId))
-      violated('routing', `machine ${smId} has exportSlot, so each operation of the workload needs its \`key\``);
+      violated(
+        'routing',
+        `machine ${smId} has exportSlot, so each operation of the workload needs its \`key\``,
+      );
     const groups = this.#groups.get(smId) ?? 1;
     if (groups > 1 && groupIdx === undefined)
       violated(

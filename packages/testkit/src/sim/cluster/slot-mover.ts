@@ -49,7 +49,8 @@ export class SlotMover {
   /** `ended` is called unless the node's process dies before. */
   move(at: SimNode, slot: Slot, choice: number, pauseMs: number, ended?: () => void): boolean {
     const { node, process } = at;
-    if (node === undefined || process === undefined || !at.isUp || this.#watcher.logs.length === 1) return false;
+    if (node === undefined || process === undefined || !at.isUp || this.#watcher.logs.length === 1)
+      return false;
     this.#last = slot;
     process.enter(() => {
       void this.#move(node, slot, choice, pauseMs)
@@ -73,7 +74,8 @@ export class SlotMover {
   #failed({ nodeId }: Node, { smId, slot }: Slot, error: unknown): void {
     if (!(error instanceof GaiosError)) return this.#watcher.fail(error);
     const what = `the move of slot ${slot} of machine ${smId} fails`;
-    if (error.code === 'INVALID_ARGUMENT') this.#watcher.fail(new SimViolation('slot', `${what}: ${error.message}`));
+    if (['INVALID_ARGUMENT', 'MACHINE_QUERY_FAILED'].includes(error.code))
+      this.#watcher.fail(new SimViolation('slot', `${what}: ${error.message}`));
     this.lastError = error.message;
     this.#watcher.tell(nodeId, `${what}: ${error.code}`);
   }

@@ -55,7 +55,8 @@ export const machineKinds = Object.keys(machineFaults) as FaultKind[];
 export const slotKinds = Object.keys(slotFaults) as FaultKind[];
 /** All other faults. */
 export const plainKinds = faultKinds.filter(
-  (kind) => ![changeKinds, moveKinds, checkpointKinds, machineKinds, slotKinds].some((kinds) => kinds.includes(kind)),
+  (kind) =>
+    ![changeKinds, moveKinds, checkpointKinds, machineKinds, slotKinds].some((kinds) => kinds.includes(kind)),
 );
 
 export const faultRow = (kind: FaultKind): FaultRow => faultAtlas[kind];

@@ -12,7 +12,13 @@ export interface CallsHost extends FilesHost {
 }
 
 /** The methods that may overlap with a checkpoint, and so may wait for its end. */
-export const OVERLAPPING: readonly PropertyKey[] = ['execute', 'executeBatch', 'query', 'exportSlot', 'stateHash'];
+export const OVERLAPPING: readonly PropertyKey[] = [
+  'execute',
+  'executeBatch',
+  'query',
+  'exportSlot',
+  'stateHash',
+];
 
 /** The methods that the user has written, by the method that the node calls. */
 const WRITTEN: Readonly<Record<PropertyKey, string>> = {

@@ -30,7 +30,10 @@ export class Backups {
       const to = new Writable({ write: (_piece, _encoding, done) => done() });
       const { checkpoints } = await node.backup({ to, checkpointTimeoutMs: CHECKPOINT_MS });
       this.made.push(new Map(checkpoints.map(({ groupIdx, instanceId }) => [groupIdx, instanceId])));
-      this.#watcher.tell(nodeId, `has made a backup at ${checkpoints.map(({ instanceId }) => instanceId).join(', ')}`);
+      this.#watcher.tell(
+        nodeId,
+        `has made a backup at ${checkpoints.map(({ instanceId }) => instanceId).join(', ')}`,
+      );
     };
     const failed = (error: unknown): void => {
       if (process.isDead) return;

@@ -2,7 +2,13 @@
 
 import { executeOne } from '@gaios/engine/internal';
 import { CLOSE_GROUP, NO_BYTES, OPEN_GROUP, type SlotPage, type StateMachine } from '@gaios/sm-base';
-import { EXAMINER, KEEP_STORE_IN, migrationsOf, stepsOfVersion, whileReadable } from '@gaios/sm-base/internal';
+import {
+  EXAMINER,
+  KEEP_STORE_IN,
+  migrationsOf,
+  stepsOfVersion,
+  whileReadable,
+} from '@gaios/sm-base/internal';
 import { DROP_ADVICE } from '../checkers/drops.ts';
 import { violated } from '../checkers/violation.ts';
 import type { RealFiles } from '../machine/real-files.ts';
@@ -96,7 +102,10 @@ export class Copy {
     const pages: Uint8Array[] = [];
     for (let page = await this.#page(smId, slot); page; page = await this.#page(smId, slot, page.last))
       if (pages.push(Uint8Array.from(page.bytes)) > ROUNDS_MAX)
-        violated('slot', `exportSlot of machine ${smId} does not end. It must return only what comes after \`after\``);
+        violated(
+          'slot',
+          `exportSlot of machine ${smId} does not end. It must return only what comes after \`after\``,
+        );
     return pages;
   }
 
@@ -157,7 +166,9 @@ export class Copy {
   /** A call that does not end has failed the run by the time that this resolves. */
   async #call<T>(smId: number, method: string, call: (machine: StateMachine) => T): Promise<Awaited<T>> {
     const where = `machine ${smId} in group ${this.#groupIdx}`;
-    const work = Promise.resolve(call(this.#machines.get(smId) ?? violated('invariant', `there is no ${where}`)));
+    const work = Promise.resolve(
+      call(this.#machines.get(smId) ?? violated('invariant', `there is no ${where}`)),
+    );
     return Promise.race([work, this.#files.waited(work, `${method} of ${where}`) as Promise<never>]);
   }
 }

@@ -50,11 +50,14 @@ export const ownerIn = (cut: Cut, smId: number, slot: number, groups: number, wh
       (source?.state === 'dropping' || source?.state === 'gone') &&
       source.epoch === epoch + 1 &&
       source.peer === groupIdx;
-    const isOwner = state === 'arriving' ? isCopied === true && isReleased : state === 'owned' || state === 'leaving';
+    const isOwner =
+      state === 'arriving' ? isCopied === true && isReleased : state === 'owned' || state === 'leaving';
     return isOwner ? groupIdx : [];
   });
   if (owners.length === 1) return owners[0]!;
-  const text = rows.map(({ state, epoch, peer }, groupIdx) => `${groupIdx}: ${state} ${epoch} ${peer}`).join(', ');
+  const text = rows
+    .map(({ state, epoch, peer }, groupIdx) => `${groupIdx}: ${state} ${epoch} ${peer}`)
+    .join(', ');
   return violated('owner', `${where}, slot ${slot} of machine ${smId} has ${owners.length} owners (${text})`);
 };
 

@@ -20,8 +20,11 @@ export const checkInvariant = (parts: InvariantParts, cut: Cut, isBackup: boolea
   Copy.using(parts, [...cut.keys()], async (copies) => {
     const { routes, workload, files } = parts;
     const instances = cut.map(({ length }) => length).join(', ');
-    const where = isBackup ? `in a restored backup, whose groups are at the instances ${instances}` : 'at the end';
-    const ownerOf = (smId: number, slot: number): number => ownerIn(cut, smId, slot, routes.groupsOf(smId), where);
+    const where = isBackup
+      ? `in a restored backup, whose groups are at the instances ${instances}`
+      : 'at the end';
+    const ownerOf = (smId: number, slot: number): number =>
+      ownerIn(cut, smId, slot, routes.groupsOf(smId), where);
     for (const [groupIdx, copy] of copies.entries()) await copy.replay(cut[groupIdx]!);
     // A restored cluster ends the moves that were under way.
     for (const smId of routes.movable)

@@ -21,7 +21,8 @@ export interface IsolationParts extends CopyParts {
   readonly queries: readonly { readonly slot: number; readonly query: unknown }[];
 }
 
-const RULE = 'An operation or query may touch only the keys of context.slot, since any other key may be in another group.';
+const RULE =
+  'An operation or query may touch only the keys of context.slot, since any other key may be in another group.';
 
 /** @throws SimViolation */
 export const checkIsolation = async (parts: IsolationParts): Promise<void> => {
@@ -33,7 +34,10 @@ export const checkIsolation = async (parts: IsolationParts): Promise<void> => {
   if (changed === undefined) return;
   // Looking at all slots after each operation would be slow. So a second run finds the operation.
   await run(changed);
-  violated('slot', `exportSlot of machine ${parts.smId} returns other pages for slot ${changed}, although nothing has changed it`);
+  violated(
+    'slot',
+    `exportSlot of machine ${parts.smId} returns other pages for slot ${changed}, although nothing has changed it`,
+  );
 };
 
 const textOf = (pages: readonly Uint8Array[]): string => textOfValue(Buffer.concat(pages));

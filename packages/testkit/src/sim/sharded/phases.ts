@@ -1,6 +1,7 @@
 /** What a run of a sharded service does after its faults, so that the last checks have something to look at. */
 
 import type { SlotRow } from '@gaios/engine/internal';
+import { DROP_ADVICE } from '../checkers/drops.ts';
 import type { PlannedOperation } from '../cluster/clients.ts';
 import type { Phase } from '../cluster/phase.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -41,11 +42,13 @@ export const everyGroupMoves = (
     calls > 0
       ? undefined
       : slotMover.used.find(
-          ({ smId, slot }) => slotMover.moved === 0 || rowsIn(world, slot % routes.groupsOf(smId), smId).length === 0,
+          ({ smId, slot }) =>
+            slotMover.moved === 0 || rowsIn(world, slot % routes.groupsOf(smId), smId).length === 0,
         );
   const lacks = (): string | undefined => {
     const slot = unmoved();
-    if (slot !== undefined) return `slot ${slot.slot} of machine ${slot.smId} does not move: ${slotMover.lastError}`;
+    if (slot !== undefined)
+      return `slot ${slot.slot} of machine ${slot.smId} does not move: ${slotMover.lastError}`;
     return calls < CALLS_AFTER * groupCount ? 'too few calls have followed the moves' : undefined;
   };
   const goOn = (): void => {
@@ -68,8 +71,11 @@ export const movesEnd = (world: ShardedWorld): Phase => ({
   lacks: () => {
     for (const smId of world.routes.movable)
       for (let groupIdx = 0; groupIdx < world.groupCount; groupIdx++)
-        for (const [slot, { state }] of rowsIn(world, groupIdx, smId))
-          if (state !== 'owned' && state !== 'gone') return `slot ${slot} of machine ${smId} stays "${state}" in group ${groupIdx}`;
+        for (const [slot, { state }] of rowsIn(world, groupIdx, smId)) {
+          const open = `slot ${slot} of machine ${smId} stays "${state}" in group ${groupIdx}`;
+          if (state === 'dropping') return `${open}. ${DROP_ADVICE}`;
+          if (state !== 'owned' && state !== 'gone') return open;
+        }
     return undefined;
   },
 });
@@ -98,7 +104,9 @@ export const tasksRest = (world: ShardedWorld): Phase => {
     lacks: () => {
       const executed = logs.reduce((sum, _, groupIdx) => sum + operations.count(groupIdx), 0);
       if (executed !== count) [count, sinceMs] = [executed, world.nowMs];
-      return world.nowMs < Math.min(sinceMs + QUIET_MS, beganMs + QUIET_WITHIN_MS) ? 'they still write' : undefined;
+      return world.nowMs < Math.min(sinceMs + QUIET_MS, beganMs + QUIET_WITHIN_MS)
+        ? 'they still write'
+        : undefined;
     },
   };
 };
