@@ -98,6 +98,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/backups/util/internal',
     ...BELOW_RUNTIME,
     '@gaios/transport-ws',
+    '@gaios/transport-ws/secrets/internal',
     '@gaios/engine',
     '@gaios/autopilot',
     '@gaios/services',

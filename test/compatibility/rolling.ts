@@ -34,7 +34,7 @@ export class Cluster {
     const [peers, admins, clients] = [0, 1, 2].map((kind) =>
       NODES.map((nodeId) => `127.0.0.1:${port + kind * NODES.length + nodeId - 1}`),
     );
-    const cluster = Object.assign(new Cluster(), { folder, mailbox, options, peers, admins, clients });
+    const cluster = Object.assign(new this(), { folder, mailbox, options, peers, admins, clients });
     const [first] = await Promise.all(NODES.map((nodeId) => cluster.start(nodeId, checkout)));
     await cluster.mayRestart();
     await first.call('createGroup', { groupIdx: 2, members: NODES, kind: 'created' });

@@ -190,6 +190,16 @@ needs('helm')('before Kubernetes 1.34, the readiness probe stands in for minRead
   expect(probeOn('1.34.0')).not.toHaveProperty('successThreshold');
 });
 
+needs('helm')('the admin token is used only where it is encrypted', () => {
+  const usesToken = (values: string): boolean[] => {
+    const manifests = render('--set', `podMonitor.enabled=true${values}`);
+    return ['StatefulSet', 'PodMonitor'].map((kind) => JSON.stringify(find(manifests, kind)).includes('admin-token'));
+  };
+  expect(usesToken('')).toEqual([false, false]);
+  expect(usesToken(',tls.existingSecret=tls')).toEqual([true, true]);
+  expect(usesToken(',config.encryptedNetwork=true')).toEqual([true, true]);
+});
+
 needs('helm', 'promtool')('its rules are the alerts, limited to the job that its PodMonitor sets', () => {
   // If this fails, copy the second file over the first.
   expect(read('deploy/helm/gaios/alerts.yml')).toBe(read('deploy/monitoring/alerts.yml'));

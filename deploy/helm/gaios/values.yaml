@@ -35,7 +35,7 @@ config: {}
 secret:
   # A Secret of your own with the keys below, `admin-token`, and those of clients.tokenKeys. Default: the chart makes one.
   existingSecret: ''
-  # The keys that hold the secret of the nodes. The first signs. Empty: only TLS is accepted.
+  # The keys that hold the secret of the nodes. Each is accepted. Empty: only certificates are accepted.
   keys: [secret]
 
 tls:

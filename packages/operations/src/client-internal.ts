@@ -16,6 +16,7 @@ export { awaitedPeers, clusterHealth, lacksQuorum } from './health/cluster.ts';
 export { autopilotLines } from './health/members.ts';
 export { runs } from './health/group.ts';
 export { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './top/limits.ts';
+export { clientPsk, isLoopbackIp, mismatchOf, pskOf } from '@gaios/transport-ws/secrets/internal';
 export {
   counted,
   distinct,

@@ -4,6 +4,7 @@
  */
 
 import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import type { Channel, Clock, Identity, Timer } from '@gaios/sm-base';
 import type { WebSocket } from 'ws';
 import { chunkHeader, FrameReceiver, type Received } from './frames/receiver.ts';
@@ -84,6 +85,10 @@ export class Connection {
     this.certificateExpiresMs = certificateExpiresMs(parts.socket);
     this.#listen();
     if (this.dialled) this.#write(parts.handshake.begin());
+  }
+
+  get isEncrypted(): boolean {
+    return this.#socket instanceof TLSSocket;
   }
 
   get isUp(): boolean {

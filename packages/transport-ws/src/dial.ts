@@ -1,13 +1,15 @@
 /** One attempt to reach a peer: DNS, TCP, perhaps TLS, then the upgrade. After that, a `Connection` takes over. */
 
 import { isIP, type Socket } from 'node:net';
-import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { connect as connectTls } from 'node:tls';
 import type { IncomingMessage } from 'node:http';
 import { WebSocket, type ClientOptions } from 'ws';
 import { formatAddress, type Clock, type HostPort, type Timer } from '@gaios/sm-base';
+import type { Credential } from './credentials.ts';
 import { isLoopbackIp } from './loopback.ts';
-import type { TransportTls, TransportTuning } from './options.ts';
+import type { TransportTuning } from './options.ts';
 import { asksForTls } from './plain-http.ts';
+import { clientPsk, mismatchOf, type Mismatch } from './secrets/psk.ts';
 import { slowLookup, type Resolved, type Resolver } from './resolver.ts';
 import { connectTcp } from './tcp.ts';
 import { clientTls, isTlsFailure, type NodeOnRecord } from './tls.ts';
@@ -18,7 +20,7 @@ export interface DialParts {
   /** Undefined: any certificate of the authority will do for now. */
   readonly node: NodeOnRecord | undefined;
   readonly target: HostPort;
-  readonly tls?: TransportTls | undefined;
+  readonly credential: Credential;
   /** Without a secret and TLS, only this machine may answer. */
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
@@ -26,8 +28,11 @@ export interface DialParts {
   readonly resolver: Resolver;
   readonly onOpen: (ws: WebSocket, socket: Socket) => void;
   readonly onFailed: (reason: string, refused: boolean) => void;
-  /** Called in place of `onFailed` if the peer does not speak TLS. Not if it does, and a certificate is refused. */
-  readonly onNoTls?: (() => void) | undefined;
+  /**
+   * Called in place of `onFailed` if the peer does not speak the TLS of the credential. Not if both sides have
+   * certificates, and one is refused.
+   */
+  readonly onMismatch: (mismatch: Mismatch, reason: string) => void;
   /** Called before `onFailed` if a node answers that it does not serve the path. */
   readonly onNoPath?: () => void;
 }
@@ -75,11 +80,12 @@ export class Dial {
   }
 
   #upgrade(tcp: Socket): void {
-    const { path, target, tls, node, tuning, loopbackOnly, onOpen, onNoPath } = this.#parts;
+    const { path, target, credential, node, tuning, loopbackOnly, onOpen, onNoPath } = this.#parts;
     const { host } = target;
     const { remoteAddress = '' } = tcp;
     const servername = isIP(host) === 0 ? host : '';
-    const socket = tls ? connectTls({ socket: tcp, host, servername, ...clientTls(tls, node) }) : tcp;
+    const tls = credential.psk ? clientPsk(credential.psk) : credential.tls && clientTls(credential.tls, node);
+    const socket = tls ? connectTls({ socket: tcp, host, servername, ...tls }) : tcp;
     const options: ClientOptions = {
       ...socketOptions(tuning),
       // Masks protect careless proxies, which do not exist between peers. Both sides skip a mask of zeros.
@@ -96,12 +102,14 @@ export class Dial {
       // The words tell a node from any other HTTP server (listener.ts).
       if (response.statusCode === 404 && response.statusMessage === 'Refused') onNoPath?.();
       if (asksForTls(response))
-        this.#fail(`${formatAddress(target)} speaks TLS, and this node does not`, true);
+        this.#fail(`${formatAddress(target)} needs a certificate, and this node has none`, true);
       else this.#fail(`Unexpected server response: ${response.statusCode}`);
     });
     ws.on('error', (error) => {
-      if ((socket as TLSSocket).authorizationError) this.#fail(whyRefused(error, target), true);
-      else this.#failWith(error);
+      const mismatch = mismatchOf(error, socket);
+      if (mismatch === undefined) this.#failWith(error);
+      else if (mismatch === 'certificate' && credential.tls) this.#fail(whyRefused(error, target), true);
+      else this.#mismatch(mismatch);
     });
     ws.on('close', () => this.#fail('connection lost'));
     ws.on('open', () => {
@@ -112,13 +120,13 @@ export class Dial {
   }
 
   #failWith(error: NodeJS.ErrnoException): void {
-    const { onNoTls } = this.#parts;
-    if (!onNoTls || !isNoTlsRecord(error)) {
-      this.#fail(describe(error, this.#parts), isTlsFailure(error.code ?? ''));
-    } else if (this.#end()) {
-      this.#abortStep();
-      onNoTls();
-    }
+    this.#fail(describe(error, this.#parts), isTlsFailure(error.code ?? ''));
+  }
+
+  #mismatch(mismatch: Mismatch): void {
+    if (!this.#end()) return;
+    this.#abortStep();
+    this.#parts.onMismatch(mismatch, `${formatAddress(this.#parts.target)} ${whyNoMatch(mismatch, this.#parts)}`);
   }
 
   #fail(reason: string, refused = false): void {
@@ -138,9 +146,11 @@ export class Dial {
   }
 }
 
-/** By the words of OpenSSL. */
-function isNoTlsRecord({ message }: Error): boolean {
-  return /wrong version number|packet length too long/.test(message);
+function whyNoMatch(mismatch: Mismatch, { credential: { tls } }: DialParts): string {
+  if (mismatch === 'certificate') return 'has a certificate, and not the secret of this node';
+  if (mismatch === 'no key') return 'has no certificate, and this node needs one';
+  const advice = tls ? '' : '. If Gaios 0.11.0 runs there, upgrade it';
+  return `does not speak TLS, and this node does${advice}`;
 }
 
 /** After a semicolon, Node.js advises flags that have no effect on `tls.ca`. */
@@ -149,13 +159,12 @@ function whyRefused({ code, message }: NodeJS.ErrnoException, target: HostPort):
   return `${message.replace(/;.*/, '')}, so TLS refuses the certificate at ${formatAddress(target)}`;
 }
 
-function describe(error: NodeJS.ErrnoException, { target, tls }: DialParts): string {
+function describe(error: NodeJS.ErrnoException, { target, credential }: DialParts): string {
   const address = formatAddress(target);
   if (error.code === 'ECONNREFUSED') return `nothing is listening at ${address}`;
   // A TLS server in Node drops a client whose certificate it does not accept without telling it why.
   if (error.code === 'ECONNRESET')
-    return `${address} hung up: does it ${tls ? "accept this node's certificate" : 'speak TLS'}?`;
-  if (isNoTlsRecord(error)) return `${address} does not speak TLS, and this node does`;
+    return `${address} hung up${credential.tls ? ": does it accept this node's certificate?" : ''}`;
   // The error has no message if a name has several addresses and each failed for its own reason.
   return error.message || error.code || `${address} cannot be reached`;
 }

@@ -13,7 +13,7 @@
  * direction, and the nonces make it useless on another connection. The dialler proves itself first, so that the
  * acceptor, which anybody can reach, reveals nothing that helps to guess the secret. The keys for the frames of both
  * directions are derived from the same secret and hellos. Without a secret, the same messages are exchanged with an
- * empty one and prove nothing. Then TLS authenticates the peers, or all of them are on loopback.
+ * empty one and prove nothing. Then certificates authenticate the peers, or one is of wire version 1 and on loopback.
  *
  * An acceptor that does not admit a dialler still proves its hello, with `3 | proof`, if both hellos have a greeting.
  * So the dialler can rely on what it was told, for example that its disk is an old copy.

@@ -5,12 +5,13 @@ import { createServer as createHttpsServer, type Server as HttpsServer } from 'n
 import dns from 'node:dns/promises';
 import { isIP, type AddressInfo, type Socket } from 'node:net';
 import stream, { type Duplex } from 'node:stream';
-import { TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { formatAddress, GaiosError, type HostPort, type Metrics } from '@gaios/sm-base';
 import { isLoopbackIp } from './loopback.ts';
 import type { TransportTls, TransportTuning } from './options.ts';
 import { answerPlainHttp } from './plain-http.ts';
+import { provedPsk, serverPsk, withoutCertificates, type Psk } from './secrets/psk.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 import { serverTls } from './tls.ts';
 
@@ -21,21 +22,20 @@ if (!('duplexPair' in stream)) {
   throw new GaiosError('UNSUPPORTED_RUNTIME', detail);
 }
 
-// An `import` reads all exports of the module, and `WebSocket` loads undici.
-const { createServer: createHttpServer } = process.getBuiltinModule('node:http');
-
 export interface ListenerParts {
   readonly tls?: TransportTls | undefined;
-  /** With `tls`: plain connections are accepted, too. */
-  readonly servesPlain: boolean;
+  /** The pre-shared keys. With them, plain connections get as far as the handshake, too. Undefined: only certificates count. */
+  readonly keys: (() => readonly Psk[]) | undefined;
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
   readonly metrics?: Metrics | undefined;
   /** TLS has refused the certificate of a client, who may be anybody. `reason` is a code of OpenSSL. */
   readonly onBadCertificate: (facts: { from: string | undefined; reason: string }) => void;
+  /** A client has spoken TLS without one of the keys, at a port that has no certificate. */
+  readonly onNoKey: (from: string | undefined) => void;
 }
 
-/** `tls`: what the connection was accepted with, or something earlier; undefined if it is plain. */
+/** `tls`: the certificates that the port had when it accepted the connection, or earlier ones. */
 type OnSocket = (ws: WebSocket, socket: Socket, tls: TransportTls | undefined) => void;
 
 const requestHeaderBytesMax = 8 * 1024;
@@ -75,12 +75,12 @@ export class Listener {
       this.#turnAway('http');
       socket.destroy();
     });
-    this.#server.on('tlsClientError', (_error, socket: TLSSocket & { _parent?: Socket }) => {
-      this.#turnAway('tls');
-      // The socket is closed by now. Only the TCP socket below it remembers the address.
-      const from = socket['_parent']?.remoteAddress;
-      if (socket.authorizationError)
-        parts.onBadCertificate({ from, reason: String(socket.authorizationError) });
+    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => this.#tlsFailed(socket, error.code));
+    // Node would refuse a client that has a key for its lack of a certificate, so a port with both leaves that to us.
+    this.#server.prependListener('secureConnection', (socket: Partial<TLSSocket> & Socket) => {
+      if (socket.encrypted !== true || socket.authorized === true || provedPsk(socket)) return;
+      this.#tlsFailed(socket as TLSSocket);
+      socket.destroy();
     });
   }
 
@@ -139,21 +139,35 @@ export class Listener {
   }
 
   #createServer(): Server {
-    const { tls, tuning, servesPlain } = this.#parts;
+    const { tls, tuning, keys } = this.#parts;
     const options = {
       maxHeaderSize: requestHeaderBytesMax,
       headersTimeout: tuning.handshakeTimeoutMs,
       requestTimeout: tuning.handshakeTimeoutMs,
       connectionsCheckingInterval: tuning.handshakeTimeoutMs,
     };
-    if (!tls) return createHttpServer(options);
     try {
       const timeoutMs = tuning.handshakeTimeoutMs;
-      const server = createHttpsServer({ ...options, ...serverTls(tls), handshakeTimeout: timeoutMs });
+      const server = createHttpsServer({
+        ...options,
+        ...(tls ? serverTls(tls) : withoutCertificates),
+        ...(keys && { ...serverPsk(keys), rejectUnauthorized: false }),
+        handshakeTimeout: timeoutMs,
+      });
+      const servesPlain = keys !== undefined;
       return answerPlainHttp(server, { timeoutMs, servesPlain, onPlain: () => this.#turnAway('tls') });
     } catch (error) {
       throw invalidTls(error);
     }
+  }
+
+  #tlsFailed(socket: TLSSocket & { _parent?: Socket }, code?: string): void {
+    this.#turnAway('tls');
+    // The socket may be closed by now. Only the TCP socket below it remembers the address.
+    const from = socket['_parent']?.remoteAddress;
+    if (socket.authorizationError)
+      this.#parts.onBadCertificate({ from, reason: String(socket.authorizationError) });
+    else if (code === 'ERR_SSL_NO_SUITABLE_SIGNATURE_ALGORITHM') this.#parts.onNoKey(from);
   }
 
   #connected(socket: Socket): void {
@@ -194,9 +208,8 @@ export class Listener {
     const stranger = this.#strangers.get(endOf(socket));
     if (!stranger) return void socket.destroy();
     this.#strangers.delete(endOf(socket));
-    const tls = socket instanceof TLSSocket ? stranger.tls : undefined;
     socket.setNoDelay(true);
-    this.#upgrader.handleUpgrade(request, socket, head, (ws) => onSocket(ws, socket, tls));
+    this.#upgrader.handleUpgrade(request, socket, head, (ws) => onSocket(ws, socket, stranger.tls));
   }
 
   #refuse(socket: Socket, why: string, status: number): void {

@@ -240,14 +240,22 @@ export interface TransportOptions {
   readonly whyUnknown?: (peer: { readonly nodeId: number; readonly storageId: string }) => string | undefined;
   /** The nodes that may connect. An entry for this node itself is ignored. */
   readonly peers: readonly PeerAddress[];
-  /** Shared by all nodes; at least 16 bytes. Of a list, all are accepted, and a dial tries them in turn. */
+  /**
+   * Shared by all nodes; at least 16 bytes. Of a list, all are accepted, and a dial tries them in turn. Without `secret`
+   * and `tls`, the user's cookie takes its place, and only loopback addresses are allowed.
+   */
   readonly secret?: string | Uint8Array | readonly (string | Uint8Array)[];
   readonly tls?: TransportTls;
   /**
    * With both `secret` and `tls`: a peer needs only one of them, and not both. A dial uses the secret only if the peer
-   * does not speak TLS.
+   * has no certificate.
    */
   readonly acceptsEither?: boolean;
+  /**
+   * Whether peers of wire version 1, which cannot encrypt with a secret, may connect in plain text. It is asked several
+   * times a second, and their connections end once it returns false. Default: if they have to prove a secret.
+   */
+  readonly admitsPlain?: () => boolean;
   readonly tuning?: Readonly<Partial<Record<TransportOptionName, number>>>;
 }
 

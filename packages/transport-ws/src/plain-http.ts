@@ -20,7 +20,7 @@ export interface PlainHttpOptions {
   /** A client that sends nothing for this long is disconnected, ms. */
   readonly timeoutMs: number;
   readonly onPlain?: () => void;
-  /** Serve plain HTTP like HTTPS. For the time in which a cluster moves to TLS. */
+  /** Serve plain HTTP like HTTPS. For browsers, probes and older peers, which cannot use a pre-shared key. */
   readonly servesPlain?: boolean;
 }
 
@@ -36,7 +36,7 @@ export function answerPlainHttp<S extends Server>(server: S, options: PlainHttpO
       const bytes = socket.read() as Buffer | null;
       if (bytes === null) return destroy();
       // A request begins with its method, a TLS handshake with the byte 22.
-      const isPlain = /[A-Z]/.test(bytes.toString('latin1', 0, 1));
+      const isPlain = servesPlain ? bytes[0] !== 22 : /[A-Z]/.test(bytes.toString('latin1', 0, 1));
       if (isPlain && !servesPlain) {
         onPlain?.();
         socket.resume().end(answer, destroy);

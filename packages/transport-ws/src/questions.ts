@@ -9,15 +9,16 @@ import { formatAddress, GaiosError, parseAddress, type Clock } from '@gaios/sm-b
 import type { DiscoveryNetwork, DiscoveryOptions } from '@gaios/sm-base/internal';
 import type { WebSocket } from 'ws';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
-import { authOf, type Credential, type Credentials } from './credentials.ts';
+import { provingWith, stillFitting, type Credential, type Credentials } from './credentials.ts';
 import { Dial } from './dial.ts';
 import { Handshake } from './handshake.ts';
 import { protocolVersions } from './hello.ts';
 import { canonicalIp, interfaceIps, resolveAll, sourceFor, SrvResolver } from './hosts.ts';
 import { isSecured, type TransportOptions, type TransportTuning } from './options.ts';
+import type { Mismatch } from './secrets/psk.ts';
 import type { Resolver } from './resolver.ts';
 import { questionPath } from './socket-options.ts';
-import { hasOwnUri, namesNode, whyNoNode } from './tls.ts';
+import { certified, hasOwnUri, namesNode, whyNoNode } from './tls.ts';
 
 /** What the questions share with the peers. */
 export interface QuestionParts {
@@ -32,8 +33,11 @@ export interface QuestionParts {
   readonly onHandshakeFailed: ConnectionOwner['onClosed'];
 }
 
-/** The other side has another secret, or no TLS. */
-const TRY_NEXT = Symbol('try the next credential');
+/** The other side does not have the credential that was tried. */
+interface Unfit {
+  readonly failure: Mismatch | 'auth';
+  readonly reason: string;
+}
 
 const messageBytesMax = 64 * 1024;
 /** More than `discover` may give. */
@@ -41,6 +45,8 @@ const askedMax = 1_024;
 /** The hello of a question names no node, so it tells a stranger nothing. Its `kind` keeps it from passing for a peer's. */
 const noId = '0'.repeat(32);
 const nobody = { kind: 'discovery', nodeId: 1, storageId: noId, boot: 1, commits: 0, session: noId } as const;
+
+const refusalOf = (reason: string): string => `it refuses this node: ${reason}`;
 
 export class Questions implements DiscoveryNetwork {
   readonly resolveSrv = (name: string): Promise<string[]> => this.#srv.resolve(name);
@@ -88,16 +94,12 @@ export class Questions implements DiscoveryNetwork {
     this.#asked.delete(address);
     for (const oldest of this.#asked.add(address))
       if (this.#asked.size > askedMax) this.#asked.delete(oldest);
-    const all = credentials.forDialling();
-    for (const [at, credential] of all.entries()) {
-      const answer = await this.#askOnce(address, question, {
-        credential,
-        hasNext: at < all.length - 1,
-        endMs,
-      });
-      if (answer !== TRY_NEXT) return answer;
+    for (let left: readonly Credential[] = credentials.forDialling(); ; ) {
+      const answer = await this.#askOnce(address, question, { credential: left[0]!, endMs });
+      if (typeof answer !== 'object') return answer;
+      left = stillFitting(left.slice(1), answer.failure);
+      if (left.length === 0) throw new GaiosError('UNAVAILABLE', answer.reason);
     }
-    throw new Error('the last credential has no next one');
   }
 
   /** An exchange counts as a handshake until it is over. One too many ends the oldest. */
@@ -136,25 +138,25 @@ export class Questions implements DiscoveryNetwork {
   #askOnce(
     address: string,
     question: string,
-    { credential, hasNext, endMs }: { credential: Credential; hasNext: boolean; endMs: number },
-  ): Promise<string | undefined | typeof TRY_NEXT> {
-    const { options, tuning, clock, resolver } = this.#parts;
-    const { tls, secret } = credential;
+    { credential, endMs }: { credential: Credential; endMs: number },
+  ): Promise<string | undefined | Unfit> {
+    const { options, tuning, clock, resolver, credentials } = this.#parts;
+    const { psk, secret } = credential;
     let connection: Connection | undefined;
     let end = (): void => {};
-    return new Promise<string | undefined | typeof TRY_NEXT>((resolve, reject) => {
+    return new Promise<string | undefined | Unfit>((resolve, reject) => {
       const fail = (reason: string): void => reject(new GaiosError('UNAVAILABLE', reason));
       const abort = (): void => fail('this node is closing');
       if (this.#isClosed) return abort();
       const onClosed = (_: Connection, { name, byPeer, refused, reason }: Closed): void => {
-        if (hasNext && secret && name === 'auth' && byPeer) resolve(TRY_NEXT);
-        else fail(refused && byPeer ? `it refuses this node: ${reason}` : reason);
+        if (secret && name === 'auth' && byPeer) resolve({ failure: 'auth', reason: refusalOf(reason) });
+        else fail(refused && byPeer ? refusalOf(reason) : reason);
       };
       const dial = new Dial({
         path: questionPath,
         node: undefined,
         target: parseAddress(address)!,
-        tls,
+        credential,
         loopbackOnly: !isSecured(options),
         tuning,
         clock,
@@ -168,7 +170,8 @@ export class Questions implements DiscoveryNetwork {
         },
         onFailed: fail,
         onNoPath: () => resolve(undefined),
-        onNoTls: hasNext && !secret ? () => resolve(TRY_NEXT) : undefined,
+        onMismatch: (failure, reason) =>
+          resolve({ failure, reason: failure === 'no key' && psk ? refusalOf(credentials.whyNoKey) : reason }),
       });
       const timer = clock.setTimer(Math.max(0, endMs - clock.monotonicMs()), () => fail('no answer in time'));
       this.#outgoing.add(abort);
@@ -189,31 +192,30 @@ export class Questions implements DiscoveryNetwork {
     dialled: string | undefined,
     owner: Pick<ConnectionOwner, 'onUp' | 'onPayload' | 'onClosed'>,
   ): Connection {
-    const { options, tuning, clock } = this.#parts;
-    const { tls, ...secrets } = credential;
+    const { options, tuning, clock, credentials } = this.#parts;
+    const { auth, ...proving } = provingWith(credential);
     const handshake = new Handshake({
       own: {
         ...nobody,
         versions: protocolVersions,
         cluster: options.clusterName,
         role: dialled === undefined ? 'acceptor' : 'dialler',
-        auth: authOf(credential),
+        auth,
         nonce: randomBytes(32).toString('hex'),
       },
       ...(dialled !== undefined && { target: { to: nobody.nodeId, channel: 'consensus' } }),
-      ...secrets,
-      authenticateFrames: secrets.secret !== undefined && !tls,
+      ...proving,
       messageBytesMax: tuning.handshakeBytesMax,
-      judge: ({ channel }) => {
-        if (channel !== 'consensus')
+      judge: (peer) => {
+        if (peer.channel !== 'consensus')
           return { code: 'badHandshake', reason: 'a question has no bulk channel' };
         // The certificate is judged here and not by TLS, so that a node without `discover` is recognized with any.
-        const reason = whyNoNode(socket, [
+        const reason = whyNoNode(certified(socket, credential), [
           ...this.#options.shared,
           ...(dialled === undefined ? this.#asked : [dialled]),
           ...this.#parts.peerAddresses(),
         ]);
-        return reason === undefined ? undefined : { code: 'auth', reason };
+        return reason === undefined ? credentials.judge(credential, peer) : { code: 'auth', reason };
       },
       admit: () => undefined,
     });

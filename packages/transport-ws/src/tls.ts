@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { TLSSocket, type ConnectionOptions, type PeerCertificate, type TlsOptions } from 'node:tls';
 import { isIP, type Socket } from 'node:net';
 import { parseAddress } from '@gaios/sm-base';
+import type { Credential } from './credentials.ts';
 import type { TransportTls } from './options.ts';
 
 export interface NodeOnRecord {
@@ -44,9 +45,14 @@ export function namesNode(certificate: X509Certificate, { nodeId, addresses }: N
   });
 }
 
+/** The socket, if its other end must show a certificate. Every TLS socket must, unless a pre-shared key has authenticated it. */
+export function certified(socket: Socket, { psk }: Credential): TLSSocket | undefined {
+  return socket instanceof TLSSocket && psk === undefined ? socket : undefined;
+}
+
 /** Why the peer's certificate is not that of any node: it has neither a node's URI, nor the host of one of these addresses. */
-export function whyNoNode(socket: Socket, addresses: readonly string[]): string | undefined {
-  if (!(socket instanceof TLSSocket)) return undefined;
+export function whyNoNode(socket: TLSSocket | undefined, addresses: readonly string[]): string | undefined {
+  if (socket === undefined) return undefined;
   const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
   if (raw === undefined) return 'there is no valid certificate';
   const certificate = new X509Certificate(raw);
@@ -56,11 +62,11 @@ export function whyNoNode(socket: Socket, addresses: readonly string[]): string 
 }
 
 /**
- * Why the peer's certificate is not that of `node`; undefined if it is, or if the connection does not use TLS.
+ * Why the peer's certificate is not that of `node`; undefined if it is, or if the connection needs no certificate.
  * @param isOnRecord whether the node has an address on record
  */
-export function whyNotNode(socket: Socket, node: NodeOnRecord, isOnRecord: boolean): string | undefined {
-  if (!(socket instanceof TLSSocket)) return undefined;
+export function whyNotNode(socket: TLSSocket | undefined, node: NodeOnRecord, isOnRecord: boolean): string | undefined {
+  if (socket === undefined) return undefined;
   const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
   if (raw === undefined) return 'there is no valid certificate';
   const certificate = new X509Certificate(raw);
@@ -83,7 +89,7 @@ function hostOf(address: string): string {
   return (parseAddress(address)?.host ?? '').replace(/\.$|%.*/, '');
 }
 
-/** When the peer's certificate expires, by the wall clock; undefined if the connection does not use TLS. */
+/** When the peer's certificate expires, by the wall clock; undefined if it has shown none. */
 export function certificateExpiresMs(socket: Socket): number | undefined {
   const expiresMs =
     socket instanceof TLSSocket ? Date.parse(socket.getPeerCertificate()?.valid_to) : Number.NaN;

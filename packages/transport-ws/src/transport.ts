@@ -1,6 +1,6 @@
 /**
- * `Transport` over WebSockets: two connections to each peer, one for consensus and one for bulk, mutually authenticated
- * and limited in every respect. A peer's errors close its connection with a reason and are counted. They never throw,
+ * `Transport` over WebSockets: two connections to each peer, one for consensus and one for bulk, mutually authenticated,
+ * encrypted, and limited in every respect. A peer's errors close its connection with a reason and are counted. They never throw,
  * and never end the process.
  *
  * Time and the randomness of backoffs come from the ports. Nonces must be unpredictable, so they come from node:crypto.
@@ -8,6 +8,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import {
   formatAddress,
   GaiosError,
@@ -24,7 +25,7 @@ import { OPEN_DISCOVERY, type DiscoveryNetwork, type DiscoveryOptions } from '@g
 import type { WebSocket } from 'ws';
 import { closeNames, duplicate, kindOf, type Refusal } from './close-codes.ts';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
-import { authOf, Credentials, type Credential } from './credentials.ts';
+import { Credentials, plainTextEnded, provingWith, secretsDiffer, stillFitting, type Credential } from './credentials.ts';
 import { Dial } from './dial.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
 import { protocolVersions, type Hello } from './hello.ts';
@@ -40,11 +41,12 @@ import {
   type TransportTuning,
 } from './options.ts';
 import { Peer, type Boots } from './peer.ts';
+import type { Mismatch, Psk } from './secrets/psk.ts';
 import { Questions } from './questions.ts';
 import { Renewals } from './renewals.ts';
 import { Resolver } from './resolver.ts';
 import { questionPath, upgradePath } from './socket-options.ts';
-import { whyNoNode, whyNotNode, type NodeOnRecord } from './tls.ts';
+import { certified, whyNoNode, whyNotNode, type NodeOnRecord } from './tls.ts';
 
 export interface TransportPorts {
   readonly clock: Clock;
@@ -59,6 +61,9 @@ interface Dialled {
   /** The silent or outdated connection that the dial is to replace, if any. */
   readonly present: Connection | undefined;
 }
+
+/** The socket of a peer that must show a certificate. Undefined for any other peer. */
+type Certified = TLSSocket | undefined;
 
 /** Interval for checking whether everything is sent while closing, ms. */
 const flushPollMs = 5;
@@ -114,11 +119,16 @@ export class WebSocketTransport implements Transport {
     this.#resolver = new Resolver(ports.clock, this.#tuning.lookupWaitMs);
     this.#listener = new Listener({
       tls: options.tls,
-      servesPlain: options.acceptsEither ?? false,
+      keys: this.#credentials.usesKeys ? () => this.#keys() : undefined,
       loopbackOnly: !isSecured(options),
       tuning: this.#tuning,
       metrics: ports.metrics,
       onBadCertificate: (facts) => this.#complain('TLS refuses the certificate of a caller', facts),
+      // While a secret is changed, peers try the new one first. So this is trouble only for the dialler, who reports it.
+      onNoKey: (from) => {
+        this.#count('refused', { by: 'self' });
+        this.#complain('connection refused', { from, reason: secretsDiffer }, 'info');
+      },
     });
   }
 
@@ -142,7 +152,7 @@ export class WebSocketTransport implements Transport {
       onHandshakeFailed: (connection, closed) => this.#handshakeFailed(connection, closed),
     });
     this.#listener.serve(questionPath, (ws, socket, tls) =>
-      questions.accept(ws, socket, credentials.forAccepting(tls)),
+      questions.accept(ws, socket, credentials.forAccepting(socket, tls)),
     );
     this.#shared = options.shared;
     this.#questions = questions;
@@ -153,10 +163,11 @@ export class WebSocketTransport implements Transport {
     if (this.#self || this.#closing) throw new GaiosError('INVALID_ARGUMENT', 'a transport is started once');
     this.#self = self;
     checkSecure(this.#options);
+    if (this.#options.peers.some(({ nodeId }) => nodeId !== self.nodeId)) this.#credentials.keys();
     if (this.#address === undefined) await this.#listen(this.#options.listenAddress);
     if (this.#closed()) return this.#listener.destroy();
     this.#listener.serve(upgradePath, (ws, socket, tls) =>
-      this.#accept(ws, socket, this.#credentials.forAccepting(tls)),
+      this.#accept(ws, socket, this.#credentials.forAccepting(socket, tls)),
     );
     this.#handlers = handlers;
     // Also used while closing. A node that reported fewer commits then would be taken for a restored copy.
@@ -284,32 +295,49 @@ export class WebSocketTransport implements Transport {
 
   // Connections
 
+  /** For a caller, who must not be able to make this node throw. */
+  #keys(): readonly Psk[] {
+    try {
+      return this.#credentials.keys();
+    } catch (error) {
+      this.#complain((error as Error).message, {});
+      return [];
+    }
+  }
+
   /** Tries the credentials in turn. The link learns only how the last try ended. */
   #dial(link: Link): DialAttempt {
     const address = this.#peers.get(link.peerId)?.addressFor(link) ?? '';
     const dialled = { link, address, present: link.active };
     let attempt: DialAttempt;
-    const dialWith = ([credential = {}, ...others]: readonly Credential[]): void => {
-      attempt = this.#dialOnce(dialled, credential, others.length > 0 ? () => dialWith(others) : undefined);
+    const dialWith = ([credential, ...others]: readonly Credential[]): boolean => {
+      if (credential)
+        attempt = this.#dialOnce(dialled, credential, (failure) => dialWith(stillFitting(others, failure)));
+      return credential !== undefined;
     };
-    dialWith(this.#credentials.forDialling());
+    try {
+      dialWith(this.#credentials.forDialling());
+    } catch (error) {
+      const timer = this.#ports.clock.setTimer(0, () => link.dialFailed((error as Error).message, true));
+      return { isConnected: () => false, giveUp: () => timer.cancel() };
+    }
     return { isConnected: () => attempt.isConnected(), giveUp: () => attempt.giveUp() };
   }
 
-  /** @param tryNext called if the peer has another secret, or none of the TLS that was offered in place of one */
-  #dialOnce(dialled: Dialled, credential: Credential, tryNext: (() => void) | undefined): DialAttempt {
+  /** @param tryNext called if the peer does not have this credential; returns false if no other one is left */
+  #dialOnce(dialled: Dialled, credential: Credential, tryNext: (failure: Mismatch | 'auth') => boolean): DialAttempt {
     const { link, address } = dialled;
-    const { tls, secret } = credential;
+    const { tls, psk, secret } = credential;
     let connection: Connection | undefined;
     const onClosed = (gone: Connection, closed: Closed): void => {
-      if (tryNext && secret && !gone.wasUp && closed.name === 'auth' && closed.byPeer) tryNext();
-      else link.onClosed(gone, closed);
+      const hasOtherSecret = secret && !gone.wasUp && closed.name === 'auth' && closed.byPeer;
+      if (!hasOtherSecret || !tryNext('auth')) link.onClosed(gone, closed);
     };
     const dial = new Dial({
       path: upgradePath,
       node: this.#onRecord(link.peerId),
       target: parseAddress(address)!,
-      tls,
+      credential,
       loopbackOnly: !isSecured(this.#options),
       tuning: this.#tuning,
       clock: this.#ports.clock,
@@ -320,7 +348,12 @@ export class WebSocketTransport implements Transport {
         this.#renewals.add(connection, tls);
       },
       onFailed: (reason, refused) => link.dialFailed(reason, refused),
-      onNoTls: secret ? undefined : tryNext,
+      onMismatch: (mismatch, reason) => {
+        if (tryNext(mismatch)) return;
+        if (mismatch !== 'no key' || !psk) return link.dialFailed(reason, true);
+        const closed = { name: 'auth', reason: this.#credentials.whyNoKey, refused: true, byPeer: true } as const;
+        link.dialFailed(closed.reason, true, closed);
+      },
     });
     return {
       isConnected: () => dial.connected,
@@ -395,7 +428,8 @@ export class WebSocketTransport implements Transport {
 
   #handshake(socket: Socket, credential: Credential, dialled?: Dialled): Handshake {
     const { clusterName } = this.#options;
-    const { tls, ...secrets } = credential;
+    const { auth, ...proving } = provingWith(credential);
+    const certificate = certified(socket, credential);
     const role = dialled ? 'dialler' : 'acceptor';
     const own: HandshakeOptions['own'] = {
       versions: protocolVersions,
@@ -407,7 +441,7 @@ export class WebSocketTransport implements Transport {
       boot: this.#self!.boot,
       commits: this.#commits(),
       session: this.#runId,
-      auth: authOf(credential),
+      auth,
       nonce: randomBytes(32).toString('hex'),
       ...(dialled?.present && { replaces: dialled.present.id }),
     };
@@ -416,17 +450,16 @@ export class WebSocketTransport implements Transport {
       ...(dialled && { target: { to: dialled.link.peerId, channel: dialled.link.channel } }),
       introduce: (to) => this.#introduce(to),
       greet: (to) => this.#handlers?.greet?.(to),
-      ...secrets,
-      authenticateFrames: secrets.secret !== undefined && !tls,
+      ...proving,
       messageBytesMax: this.#tuning.handshakeBytesMax,
-      judge: (peer) => this.#judge(peer, socket) ?? (dialled && this.#judgeDialled(peer, dialled)),
-      admit: (peer) => this.#admit(peer, socket, (dialled ? own : peer).replaces),
-      refusedBy: (peer) => void this.#meet(peer, socket, true),
+      judge: (peer) => this.#credentials.judge(credential, peer) ?? this.#judge(peer, certificate) ?? (dialled && this.#judgeDialled(peer, dialled)),
+      admit: (peer) => this.#admit(peer, socket, certificate, (dialled ? own : peer).replaces),
+      refusedBy: (peer) => void this.#meet(peer, certificate, true),
     });
   }
 
-  #admit(peer: Hello, socket: Socket, replaces: string | undefined): Refusal | undefined {
-    const verdict = this.#meet(peer, socket, false);
+  #admit(peer: Hello, socket: Socket, certificate: Certified, replaces: string | undefined): Refusal | undefined {
+    const verdict = this.#meet(peer, certificate, false);
     if ('kind' in verdict) {
       // The peer may be at its address after all, under another name. Only a dial can show that.
       if (verdict.kind === 'other-address' || verdict.kind === 'not-a-peer')
@@ -434,8 +467,8 @@ export class WebSocketTransport implements Transport {
       return { code: closeNames[verdict.kind], reason: verdict.reason };
     }
     // The peers may have changed since the hello.
-    const refusal = this.#whyNotAdmitted(peer, socket);
-    if (refusal && peer.greeting !== undefined && this.#isNamed(peer.nodeId, socket))
+    const refusal = this.#whyNotAdmitted(peer, certificate);
+    if (refusal && peer.greeting !== undefined && this.#isNamed(peer.nodeId, certificate))
       this.#newcomers.add(socket);
     if (refusal) return refusal;
     this.#tell((handlers) => handlers.onAuthenticated?.(peer, peer.introduction));
@@ -443,7 +476,7 @@ export class WebSocketTransport implements Transport {
     return known ? known.admit(peer, peer.role === 'acceptor', replaces, verdict.rank) : this.#unknown(peer);
   }
 
-  #meet(hello: Hello, socket: Socket, isRefused: boolean): Verdict {
+  #meet(hello: Hello, socket: Certified, isRefused: boolean): Verdict {
     const { nodeId, storageId, boot, commits, greeting, introduction, role } = hello;
     const peer = { nodeId, storageId, boot };
     const [hasDialled, isNamed] = [role === 'acceptor', this.#isNamed(nodeId, socket)];
@@ -466,11 +499,11 @@ export class WebSocketTransport implements Transport {
   }
 
   /** For a peer that `#judge` has passed: whether its certificate, if it has one, proves its id. */
-  #isNamed(nodeId: number, socket: Socket): boolean {
+  #isNamed(nodeId: number, socket: Certified): boolean {
     return this.#peers.has(nodeId) || whyNoNode(socket, this.#shared) === undefined;
   }
 
-  #judge(peer: Hello, socket: Socket): Refusal | undefined {
+  #judge(peer: Hello, socket: Certified): Refusal | undefined {
     if (peer.nodeId === this.#self!.nodeId) {
       return {
         code: 'secondProcess',
@@ -484,7 +517,7 @@ export class WebSocketTransport implements Transport {
     return isMet ? undefined : this.#whyNotAdmitted(peer, socket);
   }
 
-  #whyNotAdmitted(peer: Hello, socket: Socket): Refusal | undefined {
+  #whyNotAdmitted(peer: Hello, socket: Certified): Refusal | undefined {
     const isPeer = this.#peers.has(peer.nodeId);
     if (!(this.#handlers?.admits?.(peer, peer.introduction) ?? isPeer)) return this.#unknown(peer);
     if (this.#isNamed(peer.nodeId, socket)) return undefined;
@@ -543,9 +576,11 @@ export class WebSocketTransport implements Transport {
     const pings = nowMs - this.#pingedMs >= this.#tuning.pingIntervalMs;
     if (pings) this.#pingedMs = nowMs;
     const { tls } = this.#credentials;
+    const admitsPlain = this.#credentials.admitsPlain();
     for (const peer of this.#peers.values()) {
       for (const { active } of peer.links) {
         if (!active) continue;
+        if (!admitsPlain && !active.isEncrypted) active.close(plainTextEnded.code, plainTextEnded.reason);
         if (late) active.forgiveSilence(nowMs);
         if (nowMs - active.heard(nowMs) > this.#tuning.silenceMaxMs) this.#endSilent(active);
         else if (pings) active.ping();

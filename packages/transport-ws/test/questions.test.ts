@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 import { WebSocketTransport } from '../src/index.ts';
 import { Authority } from '@gaios/test-harness/certificates';
 import { addressOf, closeAll, Counts, eventually, identity, isUp, Log, quick } from './support.ts';
-import { realClock, realRandom, secret, startNode } from './support.ts';
+import { connectWithSecret, realClock, realRandom, secret, serverWithSecret, startNode } from './support.ts';
 
 const closers = [];
 afterEach(async () => {
@@ -51,11 +51,12 @@ const serve = async (server) => {
   return `127.0.0.1:${server.address().port}`;
 };
 
-/** Forwards to `address`, and lets `change` see each piece, and whether it goes there. */
-const relay = (address, change) =>
+/** Forwards to `address`, and lets `change` see each piece, and whether it goes there. With the secret, it sees plain text. */
+const relay = (address, change, { hasSecret = false } = {}) =>
   serve(
-    createServer((asker) => {
-      const answerer = connect(Number(address.split(':')[1]), '127.0.0.1');
+    (hasSecret ? serverWithSecret : createServer)((asker) => {
+      const port = Number(address.split(':')[1]);
+      const answerer = hasSecret ? connectWithSecret(port) : connect(port, '127.0.0.1');
       for (const [from, to] of [
         [asker, answerer],
         [answerer, asker],
@@ -92,9 +93,9 @@ test.each([
 test.each([
   [{ secret: OTHER }, {}, 'it refuses this node: the shared secrets differ'],
   [{ clusterName: 'other' }, {}, 'it refuses this node: this is cluster "test", not "other"'],
-  [{ secret: undefined }, {}, 'this side uses auth secret, the other side uses none'],
-  [{}, SHARED, 'speaks TLS, and this node does not'],
-  [SHARED, {}, 'does not speak TLS, and this node does'],
+  [{ secret: undefined }, {}, 'the shared secrets differ: this node has no `secret`'],
+  [{}, SHARED, 'needs a certificate, and this node has none'],
+  [SHARED, {}, 'has no certificate, and this node needs one'],
   [certificate('DNS:shop.internal'), SHARED, 'it refuses this node: the certificate names neither'],
   [certificate('DNS:*.internal'), SHARED, 'the certificate names neither'],
   [certificate('gaios://admin', 'DNS:app.internal'), SHARED, 'the certificate names neither'],
@@ -149,7 +150,7 @@ describe('on the way', () => {
     ['kind of the hello', '"discovery"', '"node"     ', []],
   ])('a changed %s is refused', async (_, old, text, passed) => {
     const { address, questions } = await listening();
-    await expect(make().ask(await relay(address, (bytes) => replace(bytes, old, text)))).rejects.toThrow(
+    await expect(make().ask(await relay(address, (bytes) => replace(bytes, old, text), { hasSecret: true }))).rejects.toThrow(
       /bad frame|hello/,
     );
     expect(questions).toEqual(passed);
@@ -163,14 +164,14 @@ describe('on the way', () => {
       .on('error', () => {})
       .resume();
     socket.write(Buffer.concat(recorded));
-    await eventually(() => metrics.get('refused_total') === 1);
+    await eventually(() => metrics.get('turned_away_total why=tls') === 1);
     socket.destroy();
     expect(questions).toEqual(['who?']);
   });
 
   test("a question does not pass for a peer's handshake", async () => {
     const { transport, log } = await startNode({ identity: identity(1), secret });
-    const address = await relay(transport.address, (bytes) => replace(bytes, '/gaios/discovery', '/gaios'));
+    const address = await relay(transport.address, (bytes) => replace(bytes, '/gaios/discovery', '/gaios'), { hasSecret: true });
     await expect(make().ask(address)).rejects.toThrow('not a valid hello');
     expect(log.ups).toEqual([]);
   });

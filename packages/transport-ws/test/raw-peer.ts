@@ -1,15 +1,15 @@
-/** A peer that passes the handshake and then sends arbitrary bytes. */
+/** A peer of wire version 1 that passes the handshake in plain text, and then sends arbitrary bytes. */
 
 import { createSecretKey, randomBytes, type KeyObject } from 'node:crypto';
 import type { Channel, Identity } from '@gaios/sm-base';
 import { WebSocket } from 'ws';
-import { Handshake, protocolVersions, sealFrame, upgradePath, type FrameFields } from '../src/index.ts';
+import { Handshake, sealFrame, upgradePath, type FrameFields } from '../src/index.ts';
 
 export interface RawPeerOptions {
   readonly address: string;
   readonly self: Identity;
   readonly to: number;
-  readonly secret: string;
+  readonly secret?: string;
   readonly channel?: Channel;
   readonly cluster?: string;
   readonly session?: string;
@@ -30,17 +30,17 @@ export async function connectRaw(options: RawPeerOptions): Promise<RawPeer> {
     own: {
       commits: 0,
       ...self,
-      versions: protocolVersions,
+      versions: [1, 1],
       cluster,
       kind: 'node',
       role: 'dialler',
       session: session ?? randomBytes(16).toString('hex'),
-      auth: 'secret',
+      auth: secret === undefined ? 'none' : 'secret',
       nonce: randomBytes(32).toString('hex'),
     },
     target: { to, channel },
-    secret: createSecretKey(Buffer.from(secret)),
-    authenticateFrames: true,
+    secret: secret === undefined ? undefined : createSecretKey(Buffer.from(secret)),
+    authenticateFrames: secret !== undefined,
     messageBytesMax: 8192,
     judge: () => undefined,
     admit: () => undefined,

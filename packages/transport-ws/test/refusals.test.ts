@@ -56,7 +56,7 @@ async function expectRefused(one: TestNode, two: TestNode, reason: string): Prom
 
 const refusals: [string, Partial<NodeSetup>, string][] = [
   ['another secret', { secret: 'another secret, as long' }, 'the shared secrets differ'],
-  ['no secret', {}, 'uses auth'],
+  ['no secret', {}, 'the shared secrets differ'],
   ['another cluster', { secret, clusterName: 'production' }, 'this is cluster'],
 ];
 
@@ -356,12 +356,12 @@ test('a node with TLS and one without both say so', async () => {
   const one = await startNode({ identity: identity(1), tls: new Authority().node(1) });
   const two = await startNode({ identity: identity(2), secret });
   introduce(one, two);
-  await expectRefused(one, two, 'TLS, and this node does');
+  await expectRefused(one, two, 'certificate, and this node');
   expect(one.transport.peers()[0]?.reason).toBe(
-    `${addressOf(two).address} does not speak TLS, and this node does`,
+    `${addressOf(two).address} has no certificate, and this node needs one`,
   );
   expect(two.transport.peers()[0]?.reason).toBe(
-    `${addressOf(one).address} speaks TLS, and this node does not`,
+    `${addressOf(one).address} needs a certificate, and this node has none`,
   );
 });
 

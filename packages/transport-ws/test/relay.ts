@@ -1,7 +1,11 @@
-/** A TCP relay whose connections can fall silent, as they do when a network drops their packets. */
+/**
+ * A relay whose connections can fall silent, as they do when a network drops their packets. It has the secret, since it
+ * must read which channel a connection is for.
+ */
 
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { connectWithSecret, serverWithSecret } from './support.ts';
 
 export class Relay {
   /** The number of connections that were made through it. */
@@ -9,7 +13,7 @@ export class Relay {
   /** While set, new connections are silent from their start. */
   isCut = false;
   #refusesBulk = false;
-  readonly #server = createServer((socket) => this.#accept(socket));
+  readonly #server = serverWithSecret((socket) => this.#accept(socket));
   readonly #port: number;
   readonly #pairs: { readonly near: Socket; readonly far: Socket; channel?: string; isHeld: boolean }[] = [];
 
@@ -59,7 +63,7 @@ export class Relay {
 
   #accept(near: Socket): void {
     this.accepted++;
-    const far = connect(this.#port, '127.0.0.1');
+    const far = connectWithSecret(this.#port);
     for (const socket of [near, far]) socket.on('error', () => {});
     const pair = { near, far, channel: undefined, isHeld: this.isCut };
     this.#pairs.push(pair);

@@ -2,8 +2,10 @@
  * Shared by the tests of the transport: real time, a record of what a node receives, and nodes that know each other.
  */
 
+import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
 import type { Clock, Identity, Metrics, Random, TransportHandlers } from '@gaios/sm-base';
 import { WebSocketTransport, type TransportOptions } from '../src/index.ts';
+import { clientPsk, pskOf, serverPsk, withoutCertificates } from '../src/secrets/psk.ts';
 
 export const realClock: Clock = {
   monotonicMs: () => performance.now(),
@@ -127,6 +129,15 @@ export function pause(ms: number): Promise<void> {
 }
 
 export const secret = 'a secret of the tests, no other';
+
+const key = pskOf(secret, 'peers');
+
+/** These two are the ends of a relay that reads what the nodes say. */
+export const serverWithSecret = (onSocket: (socket: TLSSocket) => void): Server =>
+  createServer({ ...withoutCertificates, ...serverPsk(() => [key]), noDelay: true }, onSocket);
+
+export const connectWithSecret = (port: number): TLSSocket =>
+  connect({ port, host: '127.0.0.1', ...clientPsk(key) }).setNoDelay(true);
 
 /** Short delays, to keep the tests fast. */
 export const quick = {

@@ -54,8 +54,11 @@ env:
     value: "{{ .Values.listenHost }}:{{ .Values.ports.peer }}"
   - name: GAIOS_ADMIN_ADDRESS
     value: "{{ .Values.listenHost }}:{{ .Values.ports.admin }}"
+  {{- /* Otherwise the token would be sent in plain text. Without it, the network can read only probes and metrics. */}}
+  {{- if or .Values.tls.existingSecret .Values.config.encryptedNetwork }}
   - name: GAIOS_ADMIN_TOKEN_FILE
     value: /etc/gaios/secrets/admin-token
+  {{- end }}
   # Clients are told the name of the pod in place of this host.
   - name: GAIOS_CLIENTS_ADDRESS
     value: "{{ .Values.listenHost }}:{{ .Values.ports.clients }}"

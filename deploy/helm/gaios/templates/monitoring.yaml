@@ -16,10 +16,12 @@ spec:
   podMetricsEndpoints:
     - port: admin
       interval: {{ .Values.podMonitor.interval | default "15s" | quote }}
+      {{- if or .Values.tls.existingSecret .Values.config.encryptedNetwork }}
       authorization:
         credentials:
           name: {{ .Values.secret.existingSecret | default $name | quote }}
           key: admin-token
+      {{- end }}
       {{- with .Values.tls.existingSecret }}
       scheme: https
       tlsConfig:

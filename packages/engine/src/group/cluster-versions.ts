@@ -84,6 +84,14 @@ export class ClusterVersions {
     );
   }
 
+  /** Whether each member of this node's groups is in a group that is raised, so that none can run an older version. */
+  get areAllUpgraded(): boolean {
+    const { all } = this.#host.groups;
+    const nodeIdsOf = ({ members }: VersionedGroup): number[] => members.map(({ nodeId }) => nodeId);
+    const upgraded = new Set(all.filter(isRaised).flatMap(nodeIdsOf));
+    return upgraded.size > 0 && all.flatMap(nodeIdsOf).every((nodeId) => upgraded.has(nodeId));
+  }
+
   /** See `Group.requireClusterVersion`. */
   async require(group: VersionedGroup, what: string, options: ReturnType<TimeLeft>): Promise<void> {
     if (isRaised(group)) return;

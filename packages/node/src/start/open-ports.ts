@@ -7,7 +7,7 @@ import { GaiosError, type PeerAddress, type Transport } from '@gaios/sm-base';
 import { OPEN_DISCOVERY, type DiscoveryPorts } from '@gaios/sm-base/internal';
 import { SqliteLogStorage, type SqliteStorageOptions } from '@gaios/storage-sqlite';
 import { checkDataDir, SqliteNodeFolder } from '@gaios/storage-sqlite/internal';
-import { WebSocketTransport } from '@gaios/transport-ws';
+import { WebSocketTransport, type TransportOptions } from '@gaios/transport-ws';
 import {
   type CheckedOptions,
   onStopSignal,
@@ -21,6 +21,9 @@ import {
 import type { NodeOptions } from '@gaios/operations/internal';
 import type { TlsSource } from '@gaios/transport-ws/internal';
 
+/** What the transport asks the node. */
+export type PeerRules = Pick<Runtime, 'whyUnknown'> & Required<Pick<TransportOptions, 'admitsPlain'>>;
+
 /** Throws what `openPorts` would refuse in the options. A transport opens nothing until it is started. */
 export const checkPorts = (
   options: NodeOptions,
@@ -28,7 +31,7 @@ export const checkPorts = (
   tls: TlsSource | undefined,
 ): void => {
   const { ports = {}, dataDir = '' } = options;
-  const parts = { clock: systemClock, random: systemRandom(), whyUnknown: () => undefined };
+  const parts = { clock: systemClock, random: systemRandom(), whyUnknown: () => undefined, admitsPlain: () => false };
   const fixed = tls && { current: tls.current, onChange: () => {} };
   // The nodes that `discover` finds will be peers, and this one will be theirs.
   const found = [options.address ?? options.listenAddress ?? [], discoveredAddresses(checked)].flat();
@@ -43,14 +46,14 @@ export const checkPorts = (
 export const openPorts = async (
   options: NodeOptions,
   checked: CheckedOptions,
-  whyUnknown: Runtime['whyUnknown'],
+  rules: PeerRules,
   tls: TlsSource | undefined,
 ): Promise<RuntimePorts> => {
   const { ports = {} } = options;
   const clock = ports.clock ?? systemClock;
   const random = ports.random ?? systemRandom();
   // Created before the storage opens the folder, since its options may be wrong.
-  const transport = ports.transport ?? makeTransport(options, checked, { clock, random, whyUnknown }, tls);
+  const transport = ports.transport ?? makeTransport(options, checked, { clock, random, ...rules }, tls);
   const storage =
     ports.storage ?? (await SqliteLogStorage.open({ ...storageOptions(checked), nodeId: checked.nodeId }));
   return { clock, random, transport, storage };
@@ -60,7 +63,7 @@ export const openPorts = async (
 export const discoveryPorts = (
   options: NodeOptions,
   checked: CheckedOptions,
-  parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
+  parts: Pick<RuntimePorts, 'clock' | 'random'> & PeerRules,
   tls: TlsSource | undefined,
 ): DiscoveryPorts & { readonly transport: Transport } => {
   const { discovery, transport: given } = options.ports ?? {};
@@ -104,10 +107,10 @@ const storageOptions = ({
 const makeTransport = (
   { listenAddress, secret, machines, logger, metrics }: NodeOptions,
   { nodeId, nodes, clusterName, tuning, discover }: CheckedOptions,
-  parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
+  parts: Pick<RuntimePorts, 'clock' | 'random'> & PeerRules,
   tls: TlsSource | undefined,
 ): WebSocketTransport => {
-  const { clock, random, whyUnknown } = parts;
+  const { clock, random, whyUnknown, admitsPlain } = parts;
   const own = nodes.find((node) => node.nodeId === nodeId);
   const isAlone = machines !== undefined && secret === undefined && tls === undefined;
   const transport = new (isAlone ? withoutPeers(nodeId) : WebSocketTransport)(
@@ -117,6 +120,7 @@ const makeTransport = (
       listenAddress: listenAddress ?? own?.address ?? (discover === undefined ? '' : 'localhost:0'),
       peers: nodes,
       whyUnknown,
+      admitsPlain,
       tuning: transportTuning(tuning),
       ...(secret === undefined ? {} : { secret }),
       ...(tls === undefined ? {} : { tls: tls.current, acceptsEither: secret !== undefined }),

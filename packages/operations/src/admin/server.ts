@@ -20,13 +20,14 @@ import {
 import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws';
 import { BY_PROGRESS } from '@gaios/engine/internal';
 import type { TlsSource } from '@gaios/transport-ws/internal';
+import { pskOf, serverPsk, withoutCertificates } from '@gaios/transport-ws/secrets/internal';
 import type { NodeOptions } from '../api/node-types.ts';
 import { failure, withoutValues } from './answer.ts';
 import { onlyFields, parseBody, readBody } from './body.ts';
 import { Connections, REQUESTS_MAX } from './access/connections.ts';
 import { answerConsole, isForConsole } from './console.ts';
 import { Download } from './download.ts';
-import { Gate, type GateOptions } from './access/gate.ts';
+import { Gate, PROBES, type GateOptions } from './access/gate.ts';
 import { answerStranger, answerWaiting } from './probes.ts';
 import { Reply } from './reply.ts';
 import { notFound, routes } from './routes.ts';
@@ -46,9 +47,10 @@ export interface AdminOptions {
   readonly address: string;
   /** The token that `GET` requests must carry. */
   readonly token?: string | undefined;
-  /** The secret of the nodes. Without `secret` and `tls`, the port refuses all changes. */
+  /** The secret of the nodes, with which the port speaks TLS beside plain HTTP. Without `secret` and `tls`, the port refuses all changes. */
   readonly secret?: NodeOptions['secret'];
-  /** With it, the port speaks TLS. With `secret` as well, it also serves plain HTTP. */
+  readonly encryptedNetwork?: boolean | undefined;
+  /** With it, the port speaks TLS with a certificate. With `secret` as well, it also serves plain HTTP. */
   readonly tls?: TlsSource | undefined;
   /** Whether the port shows values without a proof. */
   readonly showsValues?: boolean | undefined;
@@ -71,8 +73,6 @@ const ANSWER_MS = 30_000;
 /** The same after an invalid request. */
 const REFUSAL_MS = 1_000;
 const HEADERS_MAX = 64;
-/** These are answered at once, however busy the port is. */
-const PROBES: ReadonlySet<string> = new Set(['/live', '/ready']);
 const BUSY = `the admin port is already working on ${REQUESTS_MAX} requests; try again later`;
 const BAD_REQUEST = 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-type: application/json\r\n\r\n';
 
@@ -87,13 +87,13 @@ export class AdminServer {
   readonly #needs: ReturnType<typeof needsOf>;
 
   private constructor(options: AdminOptions, ports: EarlyPorts) {
-    const { token, secret, tls } = options;
+    const { token, secret, tls, encryptedNetwork } = options;
     this.#needs = needsOf(options);
     this.#clock = ports.clock;
     this.#whyWaiting = ports.whyWaiting ?? (() => undefined);
     const nodesOnRecord = (): readonly PeerAddress[] => this.#node?.ports.nodesOnRecord?.() ?? [];
     this.#gate = new Gate(
-      { token, secret, tls: tls !== undefined, ownName: hostname(), nodesOnRecord },
+      { token, secret, tls: tls !== undefined, encryptedNetwork, ownName: hostname(), nodesOnRecord },
       ports.clock,
       ports.random,
     );
@@ -145,6 +145,7 @@ export class AdminServer {
     return new Promise((resolve) => {
       this.#server.close(() => resolve());
       this.#server.closeAllConnections();
+      this.#connections.closeIdle();
     });
   }
 
@@ -158,8 +159,10 @@ export class AdminServer {
       const route = routes.get(path);
       const waiting = this.#node ? undefined : answerWaiting(this.#gate, request, path, this.#whyWaiting());
       const shown = waiting ?? this.#node?.ports.console;
+      const inPlainText = this.#gate.refusesPlainText(request, path);
+      if (inPlainText !== undefined) reply.answer(inPlainText);
       // A challenge is open to everybody, since it is worthless without the secret.
-      if (path === '/challenge' && request.method === 'GET') this.#challenge(reply);
+      else if (path === '/challenge' && request.method === 'GET') this.#challenge(reply);
       else if (shown !== undefined && isForConsole(request, path))
         reply.answer(
           await answerConsole(shown, this.#readingRules, { request, path, query }).catch((error: unknown) =>
@@ -261,11 +264,11 @@ export class AdminServer {
 
 /** Opens the admin port if the options name an address. Rejects with TRANSPORT_ADDRESS. */
 export const openAdmin = async (
-  { adminAddress: address, adminToken: token, adminShowsValues: showsValues, secret }: NodeOptions,
+  { adminAddress: address, adminToken: token, adminShowsValues: showsValues, secret, encryptedNetwork }: NodeOptions,
   tls: TlsSource | undefined,
   ports: EarlyPorts,
 ): Promise<AdminServer | undefined> =>
-  address === undefined ? undefined : AdminServer.listen({ address, token, secret, tls, showsValues }, ports);
+  address === undefined ? undefined : AdminServer.listen({ address, token, secret, tls, showsValues, encryptedNetwork }, ports);
 
 const goneSignal = (response: ServerResponse): AbortSignal => {
   const gone = new AbortController();
@@ -283,7 +286,7 @@ const makeServer = ({ secret, tls }: Pick<AdminOptions, 'secret' | 'tls'>, handl
     headersTimeout: REQUEST_MS,
     connectionsCheckingInterval: CHECK_MS,
   };
-  if (tls === undefined) return createHttp(limits, handler);
+  if (tls === undefined && secret === undefined) return createHttp(limits, handler);
   // Probes have no certificate, and may read. gate.ts checks the certificate before a change.
   const shown = { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3' } as const;
   const contextOf = (pems: TlsSource['current']): object => ({
@@ -291,8 +294,10 @@ const makeServer = ({ secret, tls }: Pick<AdminOptions, 'secret' | 'tls'>, handl
     ca: trustAnchors(pems.ca),
     ...shown,
   });
-  const server = createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ...contextOf(tls.current) }, handler);
-  tls.onChange((next) => server.setSecureContext(contextOf(next)));
+  const keys = [secret ?? []].flat().map((each) => pskOf(each, 'admin'));
+  const context = { ...(tls ? contextOf(tls.current) : withoutCertificates), ...serverPsk(() => keys) };
+  const server = createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ...context }, handler);
+  tls?.onChange((next) => server.setSecureContext(contextOf(next)));
   return answerPlainHttp(server, { timeoutMs: REQUEST_MS, servesPlain: secret !== undefined });
 };
 

@@ -39,14 +39,26 @@ const otherViolations = (options: NodeOptions): Violation[] => [
   ...(options.purges === undefined ? [] : purgeScheduleViolations(options.purges, options)),
 ];
 
-const checkAdmin = ({ adminAddress, adminToken }: NodeOptions, report: Report): void => {
+const checkAdmin = (options: NodeOptions, report: Report): void => {
+  const { adminAddress, adminToken } = options;
   if (adminToken !== undefined && Buffer.byteLength(adminToken) < SECRET_BYTES_MIN)
     report('adminToken', Buffer.byteLength(adminToken), `must have at least ${SECRET_BYTES_MIN} bytes`);
   if (adminAddress === undefined) return;
   const parsed = typeof adminAddress === 'string' ? parseAddress(adminAddress) : undefined;
   if (parsed === undefined) report('adminAddress', adminAddress, 'must be host:port');
-  else if (adminToken === undefined && !isLocalHost(parsed.host)) {
-    const problem = 'must be on loopback (localhost, 127.0.0.1, [::1]) unless adminToken is set';
-    report('adminAddress', adminAddress, problem);
+  else if (!isLocalHost(parsed.host)) {
+    const problem = whyNotOffLoopback(options);
+    if (problem !== undefined) report('adminAddress', adminAddress, problem);
   }
+};
+
+/** A browser or a scraper cannot encrypt with the secret, so without `tls` it would send the token in plain text. */
+const whyNotOffLoopback = (options: NodeOptions): string | undefined => {
+  const { adminToken, adminShowsValues, secret, tls, encryptedNetwork } = options;
+  if (adminToken === undefined) {
+    if (secret === undefined) return 'must be on loopback (localhost, 127.0.0.1, [::1]) unless secret or adminToken is set';
+    return adminShowsValues === true ? 'must be on loopback with adminShowsValues, unless adminToken is set' : undefined;
+  }
+  if (tls !== undefined || encryptedNetwork === true) return undefined;
+  return 'is not on loopback, so adminToken would cross the network in plain text. Use secret in place of the token: the gaios command then encrypts, and /metrics needs no token. Or set tls, or encryptedNetwork if something else encrypts the traffic';
 };

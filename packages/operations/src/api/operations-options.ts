@@ -8,12 +8,13 @@ import type { PurgeSchedule } from './purge-types.ts';
 class OperationsRows {
   /**
    * `host:port` of the admin port, which serves GET /status, /ready and more (docs/operating.md). Commands that change
-   * something also need `secret` or `tls`. Must be a loopback address unless `adminToken` is set. With port 0, the
+   * something also need `secret` or `tls`. Off loopback, it needs `secret` or `adminToken`. With port 0, the
    * system chooses a port; see `node.adminAddress`. Default: no admin port.
    */
   adminAddress: Row<string> = { flag: ['text', 'host:port of the admin port'] };
   /**
    * Token for reading from the admin port, at least 16 bytes. Requests send it as `authorization: Bearer <adminToken>`.
+   * Off loopback, it needs `tls` or `encryptedNetwork`.
    */
   adminToken: Row<string> = {
     shape: must.beString,

@@ -6,7 +6,8 @@
  *   2   sequence number, 6 bytes: 0, 1, 2 … per connection and direction. It reveals replayed, lost and reordered
  *       frames. 2^48 frames outlast any connection.
  *   8   CRC-32 over bytes 0 … 7 and the body, against accidents
- *   12  with a shared secret and without TLS: the first 16 bytes of HMAC-SHA256 over bytes 0 … 11 and the body, with a
+ *   12  with a shared secret and without TLS, which is only for peers of wire version 1:
+ *       the first 16 bytes of HMAC-SHA256 over bytes 0 … 11 and the body, with a
  *       key for this connection and direction (handshake.ts)
  *   …   body
  *

@@ -39,6 +39,11 @@ export class Connections {
     return true;
   }
 
+  /** The HTTP server knows only the connections that have sent a request or finished their TLS handshake. */
+  closeIdle(): void {
+    for (const socket of this.#idle.values()) socket.destroy();
+  }
+
   #makeIdle(key: string, socket: Socket): void {
     this.#idle.set(key, socket);
     for (const [oldestKey, oldest] of this.#idle) {

@@ -1,19 +1,22 @@
 /**
  * Decides who may send which requests to the admin port (docs/security.md, "The admin port").
  *
- * - `GET` requests: everybody on the machine, if the port is on loopback and has no `adminToken`. Otherwise the sender
- *   needs the token, or a proof as for `POST`. A request that a web site may have sent (hosts.ts) needs one of them, too.
+ * - Plain text from the network: only the probes, and the metrics if they need no token. They carry no token and no value.
+ * - `GET` requests: without `adminToken`, everybody who connects to a loopback address, and any scraper of the metrics.
+ *   Otherwise the sender needs the token, or a proof as for `POST`. A request that a web site may have sent (hosts.ts)
+ *   needs one of them, too.
  * - `POST` requests: only senders that prove that they belong to the cluster. This holds on loopback, too, since not
  *   everybody on the machine is an operator. The proof is either based on the secret of the nodes (proof.ts) or, with
  *   `tls`, a certificate of their authority that names a node or `URI:gaios://admin`. The token is not enough, because
- *   it is sent in the clear, and monitoring systems know it.
+ *   monitoring systems know it.
  */
 
 import { createHash, timingSafeEqual, X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { NO_BYTES, type Clock, type PeerAddress, type Random } from '@gaios/sm-base';
-import { namesNode } from '@gaios/transport-ws';
+import { isLoopbackIp, namesNode } from '@gaios/transport-ws';
+import { provedPsk } from '@gaios/transport-ws/secrets/internal';
 import type { NodeOptions } from '../../api/node-types.ts';
 import { failure, type Answer } from '../answer.ts';
 import { mayBeOfWebSite } from './hosts.ts';
@@ -25,6 +28,8 @@ export interface GateOptions {
   readonly secret?: NodeOptions['secret'];
   /** Whether the port speaks TLS, with the authority of the nodes. */
   readonly tls: boolean;
+  /** Whether something else encrypts the network. */
+  readonly encryptedNetwork?: boolean | undefined;
   /** The host name of this machine. */
   readonly ownName: string;
   /** The addresses by whose hosts a certificate may name a node. */
@@ -40,6 +45,15 @@ const REFUSALS: Readonly<Record<Exclude<ProofVerdict, 'proved'>, string>> = {
   expired: 'the challenge has expired',
   used: 'the challenge has already been used',
 };
+
+/** These are answered at once, however busy the port is. */
+export const PROBES: ReadonlySet<string> = new Set(['/live', '/ready']);
+
+const PLAIN_TEXT =
+  'this port answers plain HTTP only on loopback. Use the gaios command of the same version with --secret-file. For the console, use a tunnel to localhost, or the option tls. If something else encrypts the network, set the option encryptedNetwork';
+
+/** By the node's own end, since a proxy on this computer may forward from loopback to the address on the network. */
+const isOverLoopback = ({ socket }: IncomingMessage): boolean => isLoopbackIp(socket.localAddress ?? '');
 
 export class Gate {
   readonly #token: Buffer | undefined;
@@ -58,9 +72,16 @@ export class Gate {
     return this.#checker?.challenge();
   }
 
+  /** Comes before all other checks. Returns undefined if the connection is safe enough for that path. */
+  refusesPlainText(request: IncomingMessage, path: string): Answer | undefined {
+    if (request.socket instanceof TLSSocket || this.#options.encryptedNetwork === true) return undefined;
+    const isHarmless = PROBES.has(path) || (path === '/metrics' && this.#token === undefined);
+    return isHarmless || isOverLoopback(request) ? undefined : failure(403, PLAIN_TEXT);
+  }
+
   /** Returns undefined if the request is allowed. */
   refusesQuery(request: IncomingMessage): Answer | undefined {
-    if (this.#token === undefined) return this.#refusesHost(request);
+    if (this.#token === undefined) return this.#refusesWithoutToken(request);
     if (this.#hasCertificate(request)) return undefined;
     const { authorization } = request.headers;
     const [, token = ''] = /^Bearer (.+)$/i.exec(authorization ?? '') ?? [];
@@ -83,6 +104,13 @@ export class Gate {
       );
     const verdict = this.#verdict(request, body);
     return verdict === 'proved' ? undefined : failure(401, REFUSALS[verdict]);
+  }
+
+  #refusesWithoutToken(request: IncomingMessage): Answer | undefined {
+    if (provedPsk(request.socket) !== undefined) return undefined;
+    if (isOverLoopback(request) || request.url?.split('?')[0] === '/metrics') return this.#refusesHost(request);
+    if (this.#hasCertificate(request) || this.#verdict(request, NO_BYTES) === 'proved') return undefined;
+    return failure(401, 'off loopback, this request needs the secret of the nodes, since this node has no adminToken');
   }
 
   #refusesHost(request: IncomingMessage): Answer | undefined {

@@ -9,7 +9,7 @@
  * that it gives, so nobody can make it forget one by asking for many. It recognises them by an HMAC with a key of this
  * process. It stores only used challenges until they expire, and using one takes the secret.
  *
- * The traffic is not encrypted, and the answer is not authenticated. That takes TLS.
+ * A browser can make a proof, too, although it cannot encrypt with the secret. So the proof does not rely on TLS.
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';

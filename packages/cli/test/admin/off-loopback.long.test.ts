@@ -1,0 +1,63 @@
+/** An admin port that is not on loopback. Each case is a process with a network of its own, which has one more address. */
+
+import { execFile } from 'node:child_process';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect } from '@jest/globals';
+import { directory } from '@gaios/test-harness/temporary-folder';
+import { needs } from '../../../../test/support/needs.ts';
+
+const [secret, adminToken] = ['the secret of the nodes', 'the token of the monitoring'];
+const built = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
+
+const program = (options: object): string => `
+  import { Node } from ${built('../../../node/dist/index.js')};
+  import { AdminClient } from ${built('../../dist/admin/client.js')};
+  const nodes = [{ nodeId: 1, address: '127.0.0.1:7100' }];
+  const options = ${JSON.stringify(options)};
+  const node = await Node.run({ nodeId: 1, nodes, dataDir: 'data', adminAddress: '0.0.0.0:7200', ...options });
+  await node.readBarrier(0);
+  const answers = {};
+  for (const path of ['/live', '/ready', '/metrics', '/status', '/console', '/challenge'])
+    answers[path] = (await fetch('http://192.0.2.1:7200' + path)).status;
+  const headers = { authorization: 'Bearer ${adminToken}' };
+  answers.token = (await fetch('http://192.0.2.1:7200/status', { headers })).status;
+  answers.tunnel = (await fetch('http://127.0.0.1:7200/console/overview')).status;
+  for (const [name, secret] of [['secret', '${secret}'], ['other', 'another ${secret}']]) {
+    const client = new AdminClient('192.0.2.1:7200', { secrets: [Buffer.from(secret)] });
+    answers[name] = await client.status().then(({ state }) => state, ({ message }) => message);
+  }
+  console.log(JSON.stringify(answers));
+  await node.close();`;
+
+const answersOf = async (options: object): Promise<unknown> => {
+  const folder = mkdtempSync(join(directory, 'node-'));
+  writeFileSync(join(folder, 'main.mjs'), program(options));
+  const script = 'ip link set lo up && ip address add 192.0.2.1/32 dev lo && exec "$0" main.mjs';
+  const command = ['--map-root-user', '--net', 'sh', '-c', script, process.execPath];
+  return JSON.parse((await promisify(execFile)('unshare', command, { cwd: folder })).stdout);
+};
+
+const test = needs('namespaces', 'ip');
+const probes = { '/live': 200, '/ready': 200 };
+const command = { secret: 'running', other: '192.0.2.1:7200 has a different secret. Check --secret-file' };
+
+test('with a secret, plain HTTP gets only the probes and the metrics', async () => {
+  const refused = { '/status': 403, '/console': 403, '/challenge': 403, token: 403 };
+  expect(await answersOf({ secret })).toEqual({ ...probes, ...command, ...refused, '/metrics': 200, tunnel: 200 });
+});
+
+test('with encryptedNetwork, the token reads in plain HTTP', async () => {
+  const answers = { '/metrics': 401, '/status': 401, '/console': 200, '/challenge': 200, token: 200, tunnel: 401 };
+  expect(await answersOf({ secret, adminToken, encryptedNetwork: true })).toEqual({ ...probes, ...command, ...answers });
+});
+
+test('encryptedNetwork does not open a port that has no token', async () => {
+  expect(await answersOf({ secret, encryptedNetwork: true })).toMatchObject({ '/status': 401, token: 401 });
+});
+
+test('a port that would take a token in plain text, or show values to everybody, is refused', async () => {
+  await expect(answersOf({ secret, adminToken })).rejects.toThrow('adminToken would cross the network in plain text');
+  await expect(answersOf({ secret, adminShowsValues: true })).rejects.toThrow('must be on loopback with');
+});

@@ -1,0 +1,82 @@
+/**
+ * TLS 1.3 with a pre-shared key that is derived from a secret (RFC 8446, section 2.2). Both sides prove that they have the
+ * key, so nobody needs a certificate. OpenSSL adds an ephemeral key exchange, so a secret that leaks later does not open
+ * recorded traffic.
+ */
+
+import { hkdfSync } from 'node:crypto';
+import type { Socket } from 'node:net';
+import type { ConnectionOptions, TlsOptions, TLSSocket } from 'node:tls';
+import { trimSecret } from '@gaios/sm-base';
+import { secretBytesMin } from '../options.ts';
+
+export interface Psk {
+  /** Sent in the clear, so that a server with several secrets knows which one is meant. */
+  readonly identity: string;
+  readonly psk: Buffer;
+}
+
+/**
+ * Why the other side does not speak the TLS that was offered.
+ * - `no TLS`: it answers in plain text.
+ * - `no key`: it has no certificate, and not the offered key either.
+ * - `certificate`: it shows a certificate in place of the key.
+ */
+export type Mismatch = 'no TLS' | 'no key' | 'certificate';
+
+/** A key of `pskCallback` goes only with SHA-256. A server that has a certificate would prefer a suite with SHA-384. */
+const cipher = 'TLS_AES_128_GCM_SHA256';
+
+/** The empty `ca` saves loading the public authorities. */
+export const withoutCertificates = { ca: [], minVersion: 'TLSv1.3' } satisfies TlsOptions;
+
+/** The key that each accepted socket has asked for. */
+const asked = new WeakMap<Socket, Psk>();
+
+/** Each port has its own key. White space around a secret does not count, since editors and shells add it. */
+export function pskOf(secret: string | Uint8Array, port: 'peers' | 'admin'): Psk {
+  const bytes = Buffer.from(secret);
+  const trimmed = trimSecret(bytes);
+  const material = trimmed.length < secretBytesMin ? bytes : trimmed;
+  const derive = (what: string, length: number): Buffer =>
+    Buffer.from(hkdfSync('sha256', material, '', `gaios ${port} ${what}`, length));
+  return { identity: derive('identity', 16).toString('hex'), psk: derive('key', 32) };
+}
+
+export function clientPsk(key: Psk): ConnectionOptions {
+  return {
+    ...withoutCertificates,
+    ciphers: cipher,
+    pskCallback: () => key,
+    rejectUnauthorized: true,
+    // Node asks only if the server has not used the key.
+    checkServerIdentity: () => new Error('the server shows a certificate'),
+  };
+}
+
+export function serverPsk(keys: () => readonly Psk[]): Pick<TlsOptions, 'pskCallback'> {
+  return {
+    pskCallback: (socket, identity) => {
+      const key = keys().find((each) => each.identity === identity);
+      if (key) asked.set(socket, key);
+      return key?.psk ?? null;
+    },
+  };
+}
+
+/**
+ * The key that the client of an accepted socket has proved to have. Asking for a key is no proof: with another cipher
+ * suite, a server that has a certificate goes on without the key. OpenSSL counts the use of a key as a resumption.
+ */
+export function provedPsk(socket: Socket): Psk | undefined {
+  const key = asked.get(socket);
+  const tls = socket as TLSSocket;
+  return key && tls.isSessionReused() && tls.getCipher()?.name === cipher ? key : undefined;
+}
+
+/** For the error of a client's socket, by the words of OpenSSL. Undefined: the error has another cause. */
+export function mismatchOf({ message }: Error, socket: Socket): Mismatch | undefined {
+  if (/wrong version number|packet length too long/.test(message)) return 'no TLS';
+  if (/alert handshake failure/.test(message)) return 'no key';
+  return (socket as TLSSocket).authorizationError ? 'certificate' : undefined;
+}

@@ -1,0 +1,138 @@
+/** A secret encrypts, and plain text is only for peers of wire version 1, while they are admitted. */
+
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
+import { afterEach, expect, test } from '@jest/globals';
+import { Authority } from '@gaios/test-harness/certificates';
+import { Wiretap } from '@gaios/test-harness/wiretap';
+import { closeCodes } from '../src/index.ts';
+import { clientPsk, pskOf } from '../src/secrets/psk.ts';
+import { connectRaw } from './raw-peer.ts';
+import { addressOf, closeAll, eventually, identity, isUp, secret, startNode } from './support.ts';
+
+const authority = new Authority();
+const nowhere = '127.0.0.1:1';
+const closers = [];
+
+afterEach(async () => {
+  await closeAll();
+  for (const close of closers.splice(0)) close();
+});
+
+const serve = async (server) => {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  closers.push(() => server.close());
+  return `127.0.0.1:${server.address().port}`;
+};
+
+const startTwo = (options) =>
+  startNode({ identity: identity(2), ...options, peers: [{ nodeId: 1, address: nowhere }] });
+const dial = (address, options) =>
+  startNode({ identity: identity(1), ...options, peers: [{ nodeId: 2, address }] });
+const portOf = (node) => Number(addressOf(node).address.split(':')[1]);
+
+const refusalOf = async (node) => {
+  await eventually(() => node.transport.peers()[0].state === 'refused');
+  return node.transport.peers()[0].reason;
+};
+
+test.each([
+  ['a secret', { secret }, { secret }],
+  ['no secret', {}, {}],
+  ['a secret that is being changed', { secret: ['the secret that comes next', secret] }, { secret }],
+  ['a secret beside a certificate', { secret }, { secret, tls: authority.node(2), acceptsEither: true }],
+])('with %s, neither a payload nor a hello can be read on the way', async (_, dialler, acceptor) => {
+  const two = await startTwo(acceptor);
+  const tap = await Wiretap.to(addressOf(two).address);
+  closers.push(() => tap.close());
+  const one = await dial(tap.address, dialler);
+  const large = Buffer.alloc(1 << 20, 'a value ');
+  one.transport.send(2, 'consensus', Buffer.from('a value'));
+  await eventually(() => isUp(two, 1));
+  two.transport.send(1, 'bulk', large);
+  await eventually(() => one.log.messages.length + two.log.messages.length === 2);
+  expect(tap.bytes.length).toBeGreaterThan(large.length);
+  expect(['a value', 'storageId'].filter((text) => tap.bytes.includes(text))).toEqual([]);
+});
+
+/** Answers TLS as a node of wire version 1 does, and forwards plain text. */
+const blockingTls = async (node) => {
+  const seen = { plain: 0 };
+  const server = createServer((near) =>
+    near
+      .on('error', () => {})
+      .once('data', (first) => {
+        if (first[0] === 22) return void near.end('HTTP/1.1 400 Refused\r\n\r\n');
+        seen.plain++;
+        const far = connect(portOf(node), '127.0.0.1').on('error', () => {});
+        far.write(first);
+        near.pipe(far).pipe(near);
+      }),
+  );
+  return { seen, address: await serve(server) };
+};
+
+test.each([[{ secret }], [{}]])('blocking TLS does not make two nodes speak plain text: %j', async (given) => {
+  const options = { ...given, admitsPlain: () => true };
+  const two = await startTwo(options);
+  const one = await dial((await blockingTls(two)).address, options);
+  expect(await refusalOf(one)).toContain('something between the nodes blocks TLS');
+  expect([one.log.ups, two.log.ups]).toEqual([[], []]);
+});
+
+test.each([[{ secret, admitsPlain: () => false }], [{}]])(
+  'a node that admits no plain text does not even try it: %j',
+  async (options) => {
+    const { seen, address } = await blockingTls(await startTwo(options));
+    expect(await refusalOf(await dial(address, options))).toContain('If Gaios 0.11.0 runs there, upgrade it');
+    expect(seen.plain).toBe(0);
+  },
+);
+
+test('a peer of wire version 1 is disconnected and refused once plain text has ended', async () => {
+  let admitsPlain = true;
+  const two = await startTwo({ secret, admitsPlain: () => admitsPlain });
+  const old = { address: addressOf(two).address, self: identity(1), to: 2, secret };
+  const { closed } = await connectRaw(old);
+  await eventually(() => isUp(two, 1));
+  admitsPlain = false;
+  expect(await closed).toMatchObject({ code: closeCodes.version });
+  await expect(connectRaw(old)).rejects.toThrow('admits no peer in plain text');
+});
+
+test('without a secret, a process that lacks the cookie is no peer', async () => {
+  const two = await startTwo({});
+  await expect(connectRaw({ address: addressOf(two).address, self: identity(1), to: 2 })).rejects.toThrow(
+    'admits no peer in plain text',
+  );
+  expect(await refusalOf(await dial(addressOf(two).address, { secret }))).toBe('the shared secrets differ');
+  expect(two.log.ups).toEqual([]);
+});
+
+test('a certificate does not stand in for the key', async () => {
+  let requests = 0;
+  const server = createTlsServer(authority.node(2), (socket) =>
+    socket.on('error', () => {}).on('data', () => requests++),
+  );
+  const address = await serve(server);
+  // Not even one that the client trusts.
+  const options = { ...clientPsk(pskOf(secret, 'peers')), ca: authority.pem };
+  const socket = connectTls({ port: server.address().port, host: '127.0.0.1', ...options });
+  await expect(once(socket, 'secureConnect')).rejects.toThrow('shows a certificate');
+  expect(await refusalOf(await dial(address, { secret, admitsPlain: () => false }))).toContain('not the secret');
+  expect(requests).toBe(0);
+});
+
+test('at a port with a secret and a certificate, naming the key proves nothing', async () => {
+  const two = await startTwo({ secret, tls: authority.node(2), acceptsEither: true });
+  const named = { identity: pskOf(secret, 'peers').identity, psk: Buffer.alloc(32) };
+  // The port prefers a cipher suite that goes without the key.
+  const options = { pskCallback: () => named, rejectUnauthorized: false };
+  const socket = connectTls({ port: portOf(two), host: '127.0.0.1', ...options });
+  const answers = [];
+  socket.on('error', () => {}).on('data', (bytes) => answers.push(bytes));
+  socket.write('GET / HTTP/1.1\r\nhost: x\r\n\r\n');
+  await new Promise((resolve) => socket.on('close', resolve));
+  expect([answers, two.metrics.get('turned_away_total why=tls')]).toEqual([[], 1]);
+});
