@@ -132,7 +132,7 @@ needs(
   'helm',
   'tar',
   'history',
-)('the values of an installation of the last release give its manifests, but for one new flag', () => {
+)('the values of an installation of the last release give its manifests, but for one new flag and a token in plain text', () => {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-chart-'));
   try {
     const input = execFileSync('git', ['archive', `${LAST_RELEASE}:deploy/helm/gaios`], { cwd: root });
@@ -149,9 +149,9 @@ needs(
           '--set',
           `secret.existingSecret=mine,clients.tls.existingSecret=mine,${values}`,
         ]).replaceAll(/(gaios[-:])\d+\.\d+\.\d+/g, '$1VERSION');
-      expect(textOf(CHART)).toBe(
-        textOf(folder).replace('[gaios, serve]', '[gaios, serve, --persistent-data]'),
-      );
+      const before = textOf(folder).replace('[gaios, serve]', '[gaios, serve, --persistent-data]');
+      const token = / +- name: GAIOS_ADMIN_TOKEN_FILE\n.*\n/g;
+      expect(textOf(CHART)).toBe(values === others ? before : before.replaceAll(token, ''));
     }
   } finally {
     rmSync(folder, { recursive: true });
