@@ -13,7 +13,12 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'built-in': [],
     '.': ['util', 'queues', 'reads', 'space', 'cluster', 'built-in'],
   },
-  'packages/transport-ws/src': { frames: ['.'], certificates: ['.'], secrets: ['.'], '.': ['frames', 'secrets'] },
+  'packages/transport-ws/src': {
+    frames: ['.'],
+    certificates: ['.'],
+    secrets: ['.'],
+    '.': ['frames', 'secrets'],
+  },
   'packages/node/src': { start: ['.'], '.': ['start'] },
   'proto/src': { 'node-messages': [], '.': ['node-messages'] },
   'packages/engine/src': {

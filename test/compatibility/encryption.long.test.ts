@@ -41,10 +41,7 @@ class TappedCluster extends Cluster {
 const heard = () => Buffer.concat([...taps.values()].map(({ tap }) => tap.bytes));
 const forget = () => taps.forEach(({ tap }) => tap.forget());
 
-for (const [name, options] of [
-  ['a secret', {}],
-  ['no secret', { secret: undefined }],
-])
+for (const [name, options] of Object.entries({ 'a secret': {}, 'no secret': { secret: undefined } }))
   needs('git')(
     `a cluster of 0.11.0 with ${name} is upgraded under load, and then no value can be read between its nodes`,
     async () => {
@@ -58,7 +55,9 @@ for (const [name, options] of [
 
       for (const nodeId of NODES) await replace(cluster, nodeId, thisCheckout, progress);
       await until('the upgrade is finished', async () =>
-        (await cluster.ask('status')).every(({ groups }) => groups.every((each) => each.clusterVersion === 2)),
+        (await cluster.ask('status')).every(({ groups }) =>
+          groups.every((each) => each.clusterVersion === 2),
+        ),
       );
 
       // Node 1 gets a checkpoint of each group.
@@ -82,7 +81,9 @@ for (const [name, options] of [
         dataDir: join(folder, 'old'),
       });
       await until('both nodes refuse it', async () =>
-        (await old.call('status')).peers.every(({ reason }) => reason?.includes('admits no peer in plain text')),
+        (await old.call('status')).peers.every(({ reason }) =>
+          reason?.includes('admits no peer in plain text'),
+        ),
       );
       expect(heard().includes(VALUE)).toBe(false);
     },

@@ -59,7 +59,8 @@ export class Credentials {
   /** A node that never meets a peer makes no cookie. @throws GaiosError TRANSPORT_INSECURE if it can have none */
   keys(): readonly Psk[] {
     if (!this.usesKeys) return [];
-    if (this.#secrets.length === 0) return (this.#keys ??= [pskOf((this.#cookie = openCookie()).secret, 'peers')]);
+    if (this.#secrets.length === 0)
+      return (this.#keys ??= [pskOf((this.#cookie = openCookie()).secret, 'peers')]);
     return (this.#keys ??= this.#secrets.map((secret) => pskOf(secret.export(), 'peers')));
   }
 
@@ -96,7 +97,10 @@ export class Credentials {
 }
 
 /** Those of the remaining credentials that may still fit. `auth`: the handshake has shown that the peer has another secret. */
-export function stillFitting(others: readonly Credential[], failure: Mismatch | 'auth'): readonly Credential[] {
+export function stillFitting(
+  others: readonly Credential[],
+  failure: Mismatch | 'auth',
+): readonly Credential[] {
   if (failure === 'no TLS') return others.filter(isPlain);
   return failure === 'no key' ? others.filter(({ psk }) => psk) : others;
 }

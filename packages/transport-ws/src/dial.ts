@@ -84,7 +84,9 @@ export class Dial {
     const { host } = target;
     const { remoteAddress = '' } = tcp;
     const servername = isIP(host) === 0 ? host : '';
-    const tls = credential.psk ? clientPsk(credential.psk) : credential.tls && clientTls(credential.tls, node);
+    const tls = credential.psk
+      ? clientPsk(credential.psk)
+      : credential.tls && clientTls(credential.tls, node);
     const socket = tls ? connectTls({ socket: tcp, host, servername, ...tls }) : tcp;
     const options: ClientOptions = {
       ...socketOptions(tuning),
@@ -126,7 +128,10 @@ export class Dial {
   #mismatch(mismatch: Mismatch): void {
     if (!this.#end()) return;
     this.#abortStep();
-    this.#parts.onMismatch(mismatch, `${formatAddress(this.#parts.target)} ${whyNoMatch(mismatch, this.#parts)}`);
+    this.#parts.onMismatch(
+      mismatch,
+      `${formatAddress(this.#parts.target)} ${whyNoMatch(mismatch, this.#parts)}`,
+    );
   }
 
   #fail(reason: string, refused = false): void {

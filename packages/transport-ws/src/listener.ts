@@ -75,7 +75,9 @@ export class Listener {
       this.#turnAway('http');
       socket.destroy();
     });
-    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => this.#tlsFailed(socket, error.code));
+    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) =>
+      this.#tlsFailed(socket, error.code),
+    );
     // Node would refuse a client that has a key for its lack of a certificate, so a port with both leaves that to us.
     this.#server.prependListener('secureConnection', (socket: Partial<TLSSocket> & Socket) => {
       if (socket.encrypted !== true || socket.authorized === true || provedPsk(socket)) return;

@@ -94,7 +94,7 @@ export class Questions implements DiscoveryNetwork {
     this.#asked.delete(address);
     for (const oldest of this.#asked.add(address))
       if (this.#asked.size > askedMax) this.#asked.delete(oldest);
-    for (let left: readonly Credential[] = credentials.forDialling(); ; ) {
+    for (let left: readonly Credential[] = credentials.forDialling(); ;) {
       const answer = await this.#askOnce(address, question, { credential: left[0]!, endMs });
       if (typeof answer !== 'object') return answer;
       left = stillFitting(left.slice(1), answer.failure);
@@ -171,7 +171,10 @@ export class Questions implements DiscoveryNetwork {
         onFailed: fail,
         onNoPath: () => resolve(undefined),
         onMismatch: (failure, reason) =>
-          resolve({ failure, reason: failure === 'no key' && psk ? refusalOf(credentials.whyNoKey) : reason }),
+          resolve({
+            failure,
+            reason: failure === 'no key' && psk ? refusalOf(credentials.whyNoKey) : reason,
+          }),
       });
       const timer = clock.setTimer(Math.max(0, endMs - clock.monotonicMs()), () => fail('no answer in time'));
       this.#outgoing.add(abort);

@@ -65,7 +65,11 @@ export function whyNoNode(socket: TLSSocket | undefined, addresses: readonly str
  * Why the peer's certificate is not that of `node`; undefined if it is, or if the connection needs no certificate.
  * @param isOnRecord whether the node has an address on record
  */
-export function whyNotNode(socket: TLSSocket | undefined, node: NodeOnRecord, isOnRecord: boolean): string | undefined {
+export function whyNotNode(
+  socket: TLSSocket | undefined,
+  node: NodeOnRecord,
+  isOnRecord: boolean,
+): string | undefined {
   if (socket === undefined) return undefined;
   const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
   if (raw === undefined) return 'there is no valid certificate';

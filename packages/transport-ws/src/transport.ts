@@ -25,7 +25,14 @@ import { OPEN_DISCOVERY, type DiscoveryNetwork, type DiscoveryOptions } from '@g
 import type { WebSocket } from 'ws';
 import { closeNames, duplicate, kindOf, type Refusal } from './close-codes.ts';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
-import { Credentials, plainTextEnded, provingWith, secretsDiffer, stillFitting, type Credential } from './credentials.ts';
+import {
+  Credentials,
+  plainTextEnded,
+  provingWith,
+  secretsDiffer,
+  stillFitting,
+  type Credential,
+} from './credentials.ts';
 import { Dial } from './dial.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
 import { protocolVersions, type Hello } from './hello.ts';
@@ -325,7 +332,11 @@ export class WebSocketTransport implements Transport {
   }
 
   /** @param tryNext called if the peer does not have this credential; returns false if no other one is left */
-  #dialOnce(dialled: Dialled, credential: Credential, tryNext: (failure: Mismatch | 'auth') => boolean): DialAttempt {
+  #dialOnce(
+    dialled: Dialled,
+    credential: Credential,
+    tryNext: (failure: Mismatch | 'auth') => boolean,
+  ): DialAttempt {
     const { link, address } = dialled;
     const { tls, psk, secret } = credential;
     let connection: Connection | undefined;
@@ -351,7 +362,12 @@ export class WebSocketTransport implements Transport {
       onMismatch: (mismatch, reason) => {
         if (tryNext(mismatch)) return;
         if (mismatch !== 'no key' || !psk) return link.dialFailed(reason, true);
-        const closed = { name: 'auth', reason: this.#credentials.whyNoKey, refused: true, byPeer: true } as const;
+        const closed = {
+          name: 'auth',
+          reason: this.#credentials.whyNoKey,
+          refused: true,
+          byPeer: true,
+        } as const;
         link.dialFailed(closed.reason, true, closed);
       },
     });
@@ -452,13 +468,21 @@ export class WebSocketTransport implements Transport {
       greet: (to) => this.#handlers?.greet?.(to),
       ...proving,
       messageBytesMax: this.#tuning.handshakeBytesMax,
-      judge: (peer) => this.#credentials.judge(credential, peer) ?? this.#judge(peer, certificate) ?? (dialled && this.#judgeDialled(peer, dialled)),
+      judge: (peer) =>
+        this.#credentials.judge(credential, peer) ??
+        this.#judge(peer, certificate) ??
+        (dialled && this.#judgeDialled(peer, dialled)),
       admit: (peer) => this.#admit(peer, socket, certificate, (dialled ? own : peer).replaces),
       refusedBy: (peer) => void this.#meet(peer, certificate, true),
     });
   }
 
-  #admit(peer: Hello, socket: Socket, certificate: Certified, replaces: string | undefined): Refusal | undefined {
+  #admit(
+    peer: Hello,
+    socket: Socket,
+    certificate: Certified,
+    replaces: string | undefined,
+  ): Refusal | undefined {
     const verdict = this.#meet(peer, certificate, false);
     if ('kind' in verdict) {
       // The peer may be at its address after all, under another name. Only a dial can show that.

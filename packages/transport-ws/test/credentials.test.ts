@@ -56,7 +56,12 @@ test.each([
 
 test.each([
   ['no secret in common', { secret: [newer, `${newer}!`] }, { secret }, 'the shared secrets differ'],
-  ['a secret, after the move', { secret }, { tls: authority.node(2) }, 'needs a certificate, and this node has none'],
+  [
+    'a secret, after the move',
+    { secret },
+    { tls: authority.node(2) },
+    'needs a certificate, and this node has none',
+  ],
   ['a port with a secret, after the move', { tls: authority.node(1) }, { secret }, 'has no certificate'],
   ['no secret, at a port for either', {}, either(2), 'has a certificate, and not the secret of this node'],
   [

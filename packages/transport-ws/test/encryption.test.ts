@@ -63,7 +63,10 @@ const blockingTls = async (node) => {
     near
       .on('error', () => {})
       .once('data', (first) => {
-        if (first[0] === 22) return void near.end('HTTP/1.1 400 Refused\r\n\r\n');
+        if (first[0] === 22) {
+          near.end('HTTP/1.1 400 Refused\r\n\r\n');
+          return;
+        }
         seen.plain++;
         const far = connect(portOf(node), '127.0.0.1').on('error', () => {});
         far.write(first);
@@ -73,13 +76,16 @@ const blockingTls = async (node) => {
   return { seen, address: await serve(server) };
 };
 
-test.each([[{ secret }], [{}]])('blocking TLS does not make two nodes speak plain text: %j', async (given) => {
-  const options = { ...given, admitsPlain: () => true };
-  const two = await startTwo(options);
-  const one = await dial((await blockingTls(two)).address, options);
-  expect(await refusalOf(one)).toContain('something between the nodes blocks TLS');
-  expect([one.log.ups, two.log.ups]).toEqual([[], []]);
-});
+test.each([[{ secret }], [{}]])(
+  'blocking TLS does not make two nodes speak plain text: %j',
+  async (given) => {
+    const options = { ...given, admitsPlain: () => true };
+    const two = await startTwo(options);
+    const one = await dial((await blockingTls(two)).address, options);
+    expect(await refusalOf(one)).toContain('something between the nodes blocks TLS');
+    expect([one.log.ups, two.log.ups]).toEqual([[], []]);
+  },
+);
 
 test.each([[{ secret, admitsPlain: () => false }], [{}]])(
   'a node that admits no plain text does not even try it: %j',
@@ -120,7 +126,9 @@ test('a certificate does not stand in for the key', async () => {
   const options = { ...clientPsk(pskOf(secret, 'peers')), ca: authority.pem };
   const socket = connectTls({ port: server.address().port, host: '127.0.0.1', ...options });
   await expect(once(socket, 'secureConnect')).rejects.toThrow('shows a certificate');
-  expect(await refusalOf(await dial(address, { secret, admitsPlain: () => false }))).toContain('not the secret');
+  expect(await refusalOf(await dial(address, { secret, admitsPlain: () => false }))).toContain(
+    'not the secret',
+  );
   expect(requests).toBe(0);
 });
 

@@ -150,9 +150,9 @@ describe('on the way', () => {
     ['kind of the hello', '"discovery"', '"node"     ', []],
   ])('a changed %s is refused', async (_, old, text, passed) => {
     const { address, questions } = await listening();
-    await expect(make().ask(await relay(address, (bytes) => replace(bytes, old, text), { hasSecret: true }))).rejects.toThrow(
-      /bad frame|hello/,
-    );
+    await expect(
+      make().ask(await relay(address, (bytes) => replace(bytes, old, text), { hasSecret: true })),
+    ).rejects.toThrow(/bad frame|hello/);
     expect(questions).toEqual(passed);
   });
 
@@ -171,7 +171,9 @@ describe('on the way', () => {
 
   test("a question does not pass for a peer's handshake", async () => {
     const { transport, log } = await startNode({ identity: identity(1), secret });
-    const address = await relay(transport.address, (bytes) => replace(bytes, '/gaios/discovery', '/gaios'), { hasSecret: true });
+    const address = await relay(transport.address, (bytes) => replace(bytes, '/gaios/discovery', '/gaios'), {
+      hasSecret: true,
+    });
     await expect(make().ask(address)).rejects.toThrow('not a valid hello');
     expect(log.ups).toEqual([]);
   });

@@ -22,7 +22,13 @@ const run = async (nodeId, ports, folder) => {
 test('a process without the cookie cannot pose as a node of 0.11.0: at an empty node, in a cluster, or after a restart', async () => {
   const port = await freePorts(3);
   const ports = [port, port + 1, port + 2];
-  const pose = () => connectRaw({ address: `127.0.0.1:${port}`, self: identity(3), to: 1, cluster: first.status().clusterName });
+  const pose = () =>
+    connectRaw({
+      address: `127.0.0.1:${port}`,
+      self: identity(3),
+      to: 1,
+      cluster: first.status().clusterName,
+    });
   const first = await run(1, ports, 'a1');
   await expect(pose()).rejects.toThrow('admits no peer in plain text');
   const others = [await run(2, ports, 'a2'), await run(3, ports, 'a3')];

@@ -39,25 +39,46 @@ const answersOf = async (options: object): Promise<unknown> => {
   return JSON.parse((await promisify(execFile)('unshare', command, { cwd: folder })).stdout);
 };
 
-const test = needs('namespaces', 'ip');
 const probes = { '/live': 200, '/ready': 200 };
 const command = { secret: 'running', other: '192.0.2.1:7200 has a different secret. Check --secret-file' };
 
-test('with a secret, plain HTTP gets only the probes and the metrics', async () => {
+needs('namespaces', 'ip')('with a secret, plain HTTP gets only the probes and the metrics', async () => {
   const refused = { '/status': 403, '/console': 403, '/challenge': 403, token: 403 };
-  expect(await answersOf({ secret })).toEqual({ ...probes, ...command, ...refused, '/metrics': 200, tunnel: 200 });
+  expect(await answersOf({ secret })).toEqual({
+    ...probes,
+    ...command,
+    ...refused,
+    '/metrics': 200,
+    tunnel: 200,
+  });
 });
 
-test('with encryptedNetwork, the token reads in plain HTTP', async () => {
-  const answers = { '/metrics': 401, '/status': 401, '/console': 200, '/challenge': 200, token: 200, tunnel: 401 };
-  expect(await answersOf({ secret, adminToken, encryptedNetwork: true })).toEqual({ ...probes, ...command, ...answers });
+needs('namespaces', 'ip')('with encryptedNetwork, the token reads in plain HTTP', async () => {
+  const answers = {
+    '/metrics': 401,
+    '/status': 401,
+    '/console': 200,
+    '/challenge': 200,
+    token: 200,
+    tunnel: 401,
+  };
+  expect(await answersOf({ secret, adminToken, encryptedNetwork: true })).toEqual({
+    ...probes,
+    ...command,
+    ...answers,
+  });
 });
 
-test('encryptedNetwork does not open a port that has no token', async () => {
+needs('namespaces', 'ip')('encryptedNetwork does not open a port that has no token', async () => {
   expect(await answersOf({ secret, encryptedNetwork: true })).toMatchObject({ '/status': 401, token: 401 });
 });
 
-test('a port that would take a token in plain text, or show values to everybody, is refused', async () => {
-  await expect(answersOf({ secret, adminToken })).rejects.toThrow('adminToken would cross the network in plain text');
-  await expect(answersOf({ secret, adminShowsValues: true })).rejects.toThrow('must be on loopback with');
-});
+needs('namespaces', 'ip')(
+  'a port that would take a token in plain text, or show values to everybody, is refused',
+  async () => {
+    await expect(answersOf({ secret, adminToken })).rejects.toThrow(
+      'adminToken would cross the network in plain text',
+    );
+    await expect(answersOf({ secret, adminShowsValues: true })).rejects.toThrow('must be on loopback with');
+  },
+);

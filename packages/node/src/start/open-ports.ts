@@ -31,7 +31,12 @@ export const checkPorts = (
   tls: TlsSource | undefined,
 ): void => {
   const { ports = {}, dataDir = '' } = options;
-  const parts = { clock: systemClock, random: systemRandom(), whyUnknown: () => undefined, admitsPlain: () => false };
+  const parts = {
+    clock: systemClock,
+    random: systemRandom(),
+    whyUnknown: () => undefined,
+    admitsPlain: () => false,
+  };
   const fixed = tls && { current: tls.current, onChange: () => {} };
   // The nodes that `discover` finds will be peers, and this one will be theirs.
   const found = [options.address ?? options.listenAddress ?? [], discoveredAddresses(checked)].flat();

@@ -264,11 +264,19 @@ export class AdminServer {
 
 /** Opens the admin port if the options name an address. Rejects with TRANSPORT_ADDRESS. */
 export const openAdmin = async (
-  { adminAddress: address, adminToken: token, adminShowsValues: showsValues, secret, encryptedNetwork }: NodeOptions,
+  {
+    adminAddress: address,
+    adminToken: token,
+    adminShowsValues: showsValues,
+    secret,
+    encryptedNetwork,
+  }: NodeOptions,
   tls: TlsSource | undefined,
   ports: EarlyPorts,
 ): Promise<AdminServer | undefined> =>
-  address === undefined ? undefined : AdminServer.listen({ address, token, secret, tls, showsValues, encryptedNetwork }, ports);
+  address === undefined
+    ? undefined
+    : AdminServer.listen({ address, token, secret, tls, showsValues, encryptedNetwork }, ports);
 
 const goneSignal = (response: ServerResponse): AbortSignal => {
   const gone = new AbortController();

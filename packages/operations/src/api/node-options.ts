@@ -56,8 +56,11 @@ const checkAdmin = (options: NodeOptions, report: Report): void => {
 const whyNotOffLoopback = (options: NodeOptions): string | undefined => {
   const { adminToken, adminShowsValues, secret, tls, encryptedNetwork } = options;
   if (adminToken === undefined) {
-    if (secret === undefined) return 'must be on loopback (localhost, 127.0.0.1, [::1]) unless secret or adminToken is set';
-    return adminShowsValues === true ? 'must be on loopback with adminShowsValues, unless adminToken is set' : undefined;
+    if (secret === undefined)
+      return 'must be on loopback (localhost, 127.0.0.1, [::1]) unless secret or adminToken is set';
+    return adminShowsValues === true
+      ? 'must be on loopback with adminShowsValues, unless adminToken is set'
+      : undefined;
   }
   if (tls !== undefined || encryptedNetwork === true) return undefined;
   return 'is not on loopback, so adminToken would cross the network in plain text. Use secret in place of the token: the gaios command then encrypts, and /metrics needs no token. Or set tls, or encryptedNetwork if something else encrypts the traffic';

@@ -20,7 +20,11 @@ const KNOWN = 'a text that another user knows';
 test('the first node makes a private cookie, and later ones read it', () => {
   const first = open(home, temporary);
   expect(open(home, temporary)).toEqual(first);
-  expect([first.path, fs.statSync(home).mode & 0o777, fs.readdirSync(folder)]).toEqual([home, 0o600, ['home']]);
+  expect([first.path, fs.statSync(home).mode & 0o777, fs.readdirSync(folder)]).toEqual([
+    home,
+    0o600,
+    ['home'],
+  ]);
   expect(open(temporary).secret).not.toEqual(first.secret);
 });
 

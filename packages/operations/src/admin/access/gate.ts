@@ -108,9 +108,13 @@ export class Gate {
 
   #refusesWithoutToken(request: IncomingMessage): Answer | undefined {
     if (provedPsk(request.socket) !== undefined) return undefined;
-    if (isOverLoopback(request) || request.url?.split('?')[0] === '/metrics') return this.#refusesHost(request);
+    if (isOverLoopback(request) || request.url?.split('?')[0] === '/metrics')
+      return this.#refusesHost(request);
     if (this.#hasCertificate(request) || this.#verdict(request, NO_BYTES) === 'proved') return undefined;
-    return failure(401, 'off loopback, this request needs the secret of the nodes, since this node has no adminToken');
+    return failure(
+      401,
+      'off loopback, this request needs the secret of the nodes, since this node has no adminToken',
+    );
   }
 
   #refusesHost(request: IncomingMessage): Answer | undefined {
