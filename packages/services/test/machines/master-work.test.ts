@@ -28,6 +28,37 @@ test('performers that never wait leave the event loop its turns', async () => {
   expect(performed).toBe(1_000);
 });
 
+test('retries that are due together leave the event loop its turns', async () => {
+  const { cluster, leader, list, done } = await start(MemoryList);
+  await done(list.send(1_000));
+  const { clock } = leader.timing;
+  const setTimer = clock.setTimer.bind(clock);
+  let [attempts, most, isTurnOpen] = [0, 0, false];
+  // All retries of a round fall due in one turn, as after a pause.
+  clock.setTimer = (delayMs, act) => setTimer(delayMs >= 50 && delayMs <= 100 ? 100 : delayMs, act);
+  leader.perform(MemoryList, 'mail', (_, { attempt }) => {
+    if (attempt === 2 && !isTurnOpen) {
+      isTurnOpen = true;
+      setTimer(0, () => ([most, attempts, isTurnOpen] = [Math.max(most, attempts), 0, false]));
+    }
+    if (attempt === 2) attempts++;
+    throw new Error('no');
+  });
+  await cluster.advance(150);
+  expect(most).toBeGreaterThan(0);
+  expect(most).toBeLessThanOrEqual(128);
+});
+
+test('outcomes that keep coming share entries', async () => {
+  const { cluster, leader, list, done, status } = await start(MemoryList, { node: { tuning: { compareIntervalMs: 0 } } });
+  await done(list.send(200));
+  const before = leader.getNowInstanceId(0);
+  const takesTwoMs = () => new Promise((resolve) => leader.timing.clock.setTimer(2, resolve));
+  leader.perform(MemoryList, 'mail', takesTwoMs, { concurrency: 1 });
+  await cluster.until('the outbox is empty', () => status().effects === 0);
+  expect(leader.getNowInstanceId(0) - before).toBeLessThan(35);
+});
+
 test('no performer begins after the lease has run out within a turn', async () => {
   const { cluster, leader, list, done } = await start(MemoryList);
   const { clock } = leader.timing;
