@@ -41,6 +41,7 @@ export class Targets implements Due {
   readonly ownCalls: OwnCalls;
   readonly #parts: ChoiceParts;
   readonly #replicas: TargetsParts['replicas'];
+  #firstSurvey: ReturnType<PeerReleases['survey']> | undefined;
   #choosing: Promise<Outcome> | undefined;
   #waiting: ReleaseWait | undefined;
   #waitMs = ASK_AGAIN_MS.min;
@@ -87,7 +88,10 @@ export class Targets implements Due {
     if (this.#replicas().some((each) => each.runsClass && (isFirst || each.machine.facts.smId === smId)))
       return true;
     if (isFirst) {
-      const survey = await this.peers.survey(this.#parts.groups.nodeIds.members);
+      // All groups of a new node ask at once, and each answer looks at all groups.
+      const survey = await (this.#firstSurvey ??= this.peers
+        .survey(this.#parts.groups.nodeIds.members)
+        .finally(() => (this.#firstSurvey = undefined)));
       if ([...survey.values()].some((answer) => answer !== undefined && answer.hash === undefined))
         return true;
     }
