@@ -6,6 +6,10 @@ test.each([
   ['({ id }) => String(id)', true],
   ['({ shop, id }) => `${shop}/${id}`', true],
   ['({ id }) => { return `user-${id}`; }', true],
+  ["({ mail }) => mail.trim().toLowerCase().split('@').at(-1)", true],
+  ['({ id }) => id.split(/(a+)+b/)[0]', false],
+  ['({ id }) => id.split(pattern)[0]', false],
+  ['({ id }) => id.slice(slow(id))', false],
   ['({ id }) => slow(id)', false],
   ['({ id }) => id.toString()', false],
   ['({ id }) => other.String(id)', false],
@@ -21,8 +25,8 @@ test.each([
 test.each([
   ['picks a field', false, ({ room }) => room],
   ['compares fields', false, (event, { room }, at) => event.room === room && event.to === at.caller?.subject],
-  ['is of Gaios', false, ownFunction(({ text }) => text.trim())],
-  ['calls something', true, ({ text }) => text.trim()],
+  ['is of Gaios', false, ownFunction(({ text }) => text.match(text))],
+  ['calls something', true, ({ text }) => text.match(text)],
   ['is bound', true, JSON.stringify.bind(JSON)],
   [
     'reads its machine',

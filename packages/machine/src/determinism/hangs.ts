@@ -1,8 +1,12 @@
 /** Tells which functions cannot hang. They run without a time limit, which would start a thread for each run. */
 
-/** Every loop needs a parenthesis, and every call a parenthesis or a template with a tag. `String` does not count. */
+/** The calls that make the usual keys from texts. Each takes time in proportion to its text. */
+const LINEAR_CALLS =
+  /(?<![\w$.])String\(|\.(?:toLowerCase|toUpperCase|trim|normalize|slice|substring|at)\(|\.split\((?=['"])/g;
+
+/** Every loop needs a parenthesis, and every call a parenthesis or a template with a tag. Linear calls do not count. */
 export const callsNothing = (text: string): boolean =>
-  text.replaceAll(/(?<![\w$.])String\(/g, '').lastIndexOf('(') <= 0 &&
+  text.replaceAll(LINEAR_CALLS, '').lastIndexOf('(') <= 0 &&
   !text.replaceAll(/(?:=>|\breturn)\s*`[^`]*`/g, '').includes('`');
 
 const ownFunctions = new WeakSet<object>();
