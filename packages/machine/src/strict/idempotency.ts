@@ -52,17 +52,20 @@ export const runKeyed = (store: Store, header: Header, command: KeyedCommand, ru
   const known = find(store, header, idOf(subject, key));
   if (known !== undefined && known.expiresMs > nowMs) return replyTo(command, known);
   if (known !== undefined) forget(store, known);
-  const expiries = isFull(store, header, subject) ? EXPIRIES.whenFull : EXPIRIES.usual;
-  expire(store, answers(store), nowMs, expiries);
-  if (header.isPurged) expire(store, tombstones(store), nowMs, expiries);
-  if (isFull(store, header, subject)) return refusal('IDEMPOTENCY_KEYS_FULL', command);
+  let usage = usageOf(store, subject);
+  const expiries = isFull(usage, header) ? EXPIRIES.whenFull : EXPIRIES.usual;
+  const expired =
+    expire(store, answers(store), nowMs, expiries) +
+    (header.isPurged ? expire(store, tombstones(store), nowMs, expiries) : 0);
+  if (expired > 0) usage = usageOf(store, subject);
+  if (isFull(usage, header)) return refusal('IDEMPOTENCY_KEYS_FULL', command);
   const reply = run();
   // The caller is told to try again, which must then be able to succeed.
   if (reply.status === 'backlog-full') return reply;
   const expiresMs = nowMs + limitOf(limits, 'idempotencyTtlMs');
   const answer = { subject, key, fingerprint, expiresMs, status: reply.status, value: reply.value };
   answers(store).put(idOf(subject, key), answer, expiresMs);
-  charge(store, answer, 1);
+  charge(store, answer, 1, usage);
   return reply;
 };
 
@@ -138,9 +141,14 @@ const refusal = (code: ErrorCode, { name }: KeyedCommand): Reply => ({
   value: encodeValue([code, name]),
 });
 
-const isFull = (store: Store, { limits }: Header, subject: string): boolean =>
-  (usages(store).get(ALL) ?? 0) >= limitOf(limits, 'idempotencyBytesMax') ||
-  (subject !== '' && (usages(store).get(subject) ?? 0) >= quotaOf(limits, 'idempotencyBytesMax'));
+/** The bytes of all answers, and those of the subject if there is one. */
+type Usage = readonly (readonly [subject: string, bytes: number])[];
+
+const usageOf = (store: Store, subject: string): Usage =>
+  (subject === '' ? [ALL] : [ALL, subject]).map((each) => [each, usages(store).get(each) ?? 0]);
+
+const isFull = (usage: Usage, { limits }: Header): boolean =>
+  usage.some(([each, bytes]) => bytes >= (each === ALL ? limitOf : quotaOf)(limits, 'idempotencyBytesMax'));
 
 /** Returns how many it has deleted. */
 const expire = (store: Store, table: Table<Answer>, nowMs: number, countMax: number): number => {
@@ -158,10 +166,10 @@ const forget = (store: Store, answer: Answer): void => {
   charge(store, answer, -1);
 };
 
-const charge = (store: Store, { subject, key, value }: Answer, sign: 1 | -1): void => {
+const charge = (store: Store, { subject, key, value }: Answer, sign: 1 | -1, usage = usageOf(store, subject)): void => {
   const table = usages(store);
-  for (const each of subject === '' ? [ALL] : [ALL, subject]) {
-    const bytes = (table.get(each) ?? 0) + sign * (ANSWER_BYTES + subject.length + key.length + value.length);
+  for (const [each, before] of usage) {
+    const bytes = before + sign * (ANSWER_BYTES + subject.length + key.length + value.length);
     if (bytes === 0) table.delete(each);
     else table.put(each, bytes);
   }
