@@ -98,3 +98,11 @@ test('after a false alarm, SQLite no longer has the wrong page in its cache', as
   expect(await examiner.examine()).toBeUndefined();
   expect(read()).toBe(7);
 });
+
+test('examinations that follow each other share a thread', async () => {
+  const post = jest.spyOn(Worker.prototype, 'postMessage');
+  post.mockClear();
+  for (let count = 0; count < 3; count++) expect(await examineDatabase(path)).toBeUndefined();
+  const threads = post.mock.contexts.filter((_, at) => post.mock.calls[at][0] !== undefined);
+  expect([threads.length, new Set(threads).size]).toEqual([3, 1]);
+});

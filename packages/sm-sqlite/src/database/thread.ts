@@ -8,23 +8,33 @@ import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 
 import type { Verdict } from './damage.ts';
 
-/** The thread's program is text, because a bundler would leave a file behind and rewrite a function. */
-const programOf = (opening: string, body: string): string => `
-const { parentPort, workerData: { path, sqlite, argument, aborted } } = process.getBuiltinModule('node:worker_threads');
+/** A thread takes about 50 ms to start, and a backup examines one database after the other. So one thread waits this long for more. */
+const IDLE_MS = 1_000;
+
+/** The thread's program and its jobs are text, because a bundler would leave a file behind and rewrite a function. */
+const PROGRAM = `
+const { parentPort, workerData: { sqlite, aborted } } = process.getBuiltinModule('node:worker_threads');
 const Database = process.getBuiltinModule('node:module').createRequire(sqlite)(sqlite);
 const { prepare } = Database.prototype;
 Database.prototype.prepare = function (sql) {
   if (Atomics.load(aborted, 0) !== 0) throw new Error('aborted');
   return prepare.call(this, sql);
 };
+parentPort.on('message', (job) => {
+  if (job === undefined) return parentPort.close();
+  parentPort.postMessage(new Function('Database', 'path', 'argument', job.text)(Database, job.path, job.argument));
+});`;
+
+/** It returns only after it has closed the file. */
+const jobOf = (opening: string, body: string): string => `
 const connections = [];
 const connect = (options) => connections[connections.push(new Database(path, { fileMustExist: true, ...options })) - 1];
 const open = () => { ${opening} };
 try {
   const database = open();
-  parentPort.postMessage({ verdict: String((() => { ${body} })()) });
+  return { verdict: String((() => { ${body} })()) };
 } catch (error) {
-  parentPort.postMessage({ code: String(error.code ?? 'unknown'), message: String(error.message) });
+  return { code: String(error.code ?? 'unknown'), message: String(error.message) };
 } finally {
   for (const connection of connections) connection.close();
 }`;
@@ -62,7 +72,7 @@ export const findSqlite = (): string => {
 
 /** `body` is the text of a function that sees `database` and `argument`, and returns the verdict. */
 export const inThread = (path: string, body: string, argument?: string): Promise<Verdict> =>
-  run(programOf(OPEN_ALONE, body), path, argument);
+  run(jobOf(OPEN_ALONE, body), path, argument);
 
 /** The same for a file that nobody writes, and that others may read meanwhile. `open()` gives a further connection. */
 export const readInThread = (
@@ -70,35 +80,58 @@ export const readInThread = (
   body: string,
   argument?: string,
   signal?: AbortSignal,
-): Promise<Verdict> => run(programOf(OPEN_TO_READ, body), path, argument, signal);
+): Promise<Verdict> => run(jobOf(OPEN_TO_READ, body), path, argument, signal);
 
-const run = (program: string, path: string, argument?: string, signal?: AbortSignal): Promise<Verdict> =>
+interface Thread {
+  readonly worker: Worker;
+  /** Once it is set, the thread's job fails at its next statement. */
+  readonly aborted: Int32Array;
+}
+
+let idle: (Thread & { readonly timer: NodeJS.Timeout }) | undefined;
+
+const takeThread = (): Thread => {
+  const thread = idle;
+  idle = undefined;
+  clearTimeout(thread?.timer);
+  thread?.worker.ref();
+  if (thread !== undefined) return thread;
+  const aborted = new Int32Array(new SharedArrayBuffer(4));
+  // The arguments of the process, such as its loaders, are of no use to the thread.
+  const worker = new Worker(PROGRAM, { eval: true, workerData: { sqlite: findSqlite(), aborted }, execArgv: [] });
+  return { worker, aborted };
+};
+
+/** `terminate` would crash the process if it met the thread in the addon. */
+const end = ({ worker }: Thread): void => worker.postMessage(undefined);
+
+const giveBack = (thread: Thread): void => {
+  if (idle !== undefined || Atomics.load(thread.aborted, 0) !== 0) return end(thread);
+  thread.worker.unref();
+  idle = { ...thread, timer: setTimeout(() => end(takeThread()), IDLE_MS).unref() };
+};
+
+const run = (text: string, path: string, argument?: string, signal?: AbortSignal): Promise<Verdict> =>
   new Promise((resolve, reject) => {
     signal?.throwIfAborted();
-    const aborted = new Int32Array(new SharedArrayBuffer(4));
-    // The arguments of the process, such as its loaders, are of no use to the thread.
-    const worker = new Worker(program, {
-      eval: true,
-      workerData: { path, sqlite: findSqlite(), argument, aborted },
-      execArgv: [],
-    });
-    let answer: Verdict = {
-      code: 'unknown',
-      message: 'the thread that reads the database ended without a result',
-    };
-    worker.on('message', (verdict: Verdict) => {
-      answer = verdict;
-    });
-    worker.once('error', reject);
-    // The thread ends before its next statement. `terminate` would crash the process if it met the thread in the addon.
+    const thread = takeThread();
+    const { worker, aborted } = thread;
     const abort = (): void => {
       Atomics.store(aborted, 0, 1);
       reject(signal?.reason as Error);
     };
-    signal?.addEventListener('abort', abort);
-    // The worker has closed the file only when it exits.
-    worker.once('exit', () => {
+    const settle = (verdict: Verdict): void => {
       signal?.removeEventListener('abort', abort);
-      resolve(answer);
-    });
+      worker.off('message', answered).off('error', reject).off('exit', exited);
+      resolve(verdict);
+    };
+    const answered = (verdict: Verdict): void => {
+      settle(verdict);
+      giveBack(thread);
+    };
+    const exited = (): void =>
+      settle({ code: 'unknown', message: 'the thread that reads the database ended without a result' });
+    signal?.addEventListener('abort', abort);
+    worker.on('message', answered).on('error', reject).on('exit', exited);
+    worker.postMessage({ text, path, argument });
   });

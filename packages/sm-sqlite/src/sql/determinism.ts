@@ -79,6 +79,7 @@ export class SqlFunctions {
   /** Puts the source's time wherever SQLite would read the clock. */
   #withTime(name: string, args: readonly unknown[]): readonly unknown[] {
     const start = name === 'strftime' ? 1 : 0;
+    if (args.length === start + 1 && isFixedTime(args[start])) return args;
     const end = name === 'timediff' ? 2 : start + 1;
     const [times, modifiers] = [args.length > start ? args.slice(start, end) : ['now'], args.slice(end)];
     const isLocal = (each: unknown): boolean => isOneOf(LOCAL, each);
@@ -94,6 +95,10 @@ export class SqlFunctions {
 }
 
 const timeOf = ({ nowMs }: Source): string => new Date(nowMs).toISOString();
+
+/** A number, or a text that begins with a digit, as the values of a column do. */
+const isFixedTime = (arg: unknown): boolean =>
+  typeof arg === 'string' ? /^\d/.test(arg) : typeof arg === 'bigint' || typeof arg === 'number';
 
 /** Arguments that stand for the current time. */
 const CLOCK = new Set(['now', 'subsec', 'subsecond']);
@@ -150,16 +155,16 @@ const notDeterministic = (called: string): GaiosError =>
 /** Calls SQLite's original date functions, which ours replace. An in-memory database still has them. */
 class PlainFunctions {
   #memory: Database.Database | undefined;
-  readonly #statements = new Map<string, Database.Statement>();
+  /** By the function's name, and the number of its arguments. */
+  readonly #statements: Record<string, Database.Statement[]> = {};
 
   call(name: string, args: readonly unknown[]): unknown {
-    const sql = `SELECT ${name}(${args.map(() => '?').join(', ')})`;
-    let statement = this.#statements.get(sql);
-    if (statement === undefined) {
-      this.#memory ??= new Database(':memory:');
-      statement = this.#memory.prepare(sql).pluck().safeIntegers();
-      this.#statements.set(sql, statement);
-    }
+    const statement = ((this.#statements[name] ??= [])[args.length] ??= this.#prepare(name, args));
     return statement.get(...args);
+  }
+
+  #prepare(name: string, args: readonly unknown[]): Database.Statement {
+    this.#memory ??= new Database(':memory:');
+    return this.#memory.prepare(`SELECT ${name}(${args.map(() => '?').join(', ')})`).pluck().safeIntegers();
   }
 }
