@@ -5,6 +5,7 @@ import { until } from '@gaios/test-harness/sockets';
 import { gaios } from '@gaios/test-harness/command';
 import { Bank } from '@gaios/test-harness/modules/log/bank';
 import { Jobs } from '@gaios/test-harness/modules/log/jobs';
+import { Scripts } from '@gaios/test-harness/modules/log/scripts';
 import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode } from '@gaios/test-harness/log-folders';
 
 const [JOBS, CHANGED] = ['jobs', 'changed-jobs'].map(moduleOf);
@@ -77,6 +78,25 @@ test('a command that stalls is shown decoded, with the cause', async () => {
   expect(err).toMatch(
     /throws at instance [\d.]+, machine 1: add\(\{ name: 'free', cost: 0n \}\).*\nRangeError: Maximum call stack size exceeded\n +at .*checked/,
   );
+});
+
+test('a condition may name a table that the log creates later, but not one that never exists', async () => {
+  const data = newFolder();
+  const scripts = ['CREATE TABLE other (x)', 'CREATE TABLE late (x)', 'INSERT INTO late VALUES (1)', 'DELETE FROM late'];
+  const instances = [];
+  await withNode(
+    data,
+    async (node) => {
+      for (const sql of scripts) instances.push((await node.propose(0, Buffer.from(sql), 1)).instanceId);
+    },
+    { stateMachines: () => [new Scripts({ directory: `${data}/machines` })] },
+  );
+  const search = (table) => logJson('replay', moduleOf('scripts'), data, '--until', `sql("SELECT x FROM ${table}").length`);
+  expect((await search('late')).json).toMatchObject({ holds: true, instanceId: instances[2] });
+  expect(await gaios(['log', 'replay', moduleOf('scripts'), data, '--until', 'sql("SELECT x FROM laet")'])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('no such table: laet'),
+  });
 });
 
 test('a StrictSqliteMachine is searched with SQL, and compared with a changed class', async () => {
