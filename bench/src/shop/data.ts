@@ -1,6 +1,6 @@
 /** What both sides of `bench shop` begin with. */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 export const PRODUCTS = Array.from({ length: 1_000 }, (_, at) => ({
   sku: `sku-${at}`,
@@ -13,4 +13,4 @@ export const emailOf = (user: number): string => `user-${user}@example.com`;
 export const tokenOf = (user: number): string => `token-${user}`;
 
 /** As the template does it. */
-export const hashToken = (token: string): string => createHash('sha256').update(token).digest('hex');
+export const hashToken = (token: string): string => hash('sha256', token);

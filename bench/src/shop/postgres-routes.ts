@@ -71,8 +71,8 @@ const bodyOf = async (c: Context<Env>): Promise<unknown> => {
   return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body));
 };
 
-const tokenHashOf = (c: Context): string =>
-  hashToken(c.req.header('authorization')?.replace(/^Bearer +/i, '') ?? '');
+const tokenHashOf = (c: Context<Env>): string =>
+  hashToken(c.env.incoming.headers.authorization?.replace(/^Bearer +/i, '') ?? '');
 
 const app = new Hono<Env>();
 
