@@ -82,7 +82,12 @@ test('a command that stalls is shown decoded, with the cause', async () => {
 
 test('a condition may name a table that the log creates later, but not one that never exists', async () => {
   const data = newFolder();
-  const scripts = ['CREATE TABLE other (x)', 'CREATE TABLE late (x)', 'INSERT INTO late VALUES (1)', 'DELETE FROM late'];
+  const scripts = [
+    'CREATE TABLE other (x)',
+    'CREATE TABLE late (x)',
+    'INSERT INTO late VALUES (1)',
+    'DELETE FROM late',
+  ];
   const instances = [];
   await withNode(
     data,
@@ -91,9 +96,12 @@ test('a condition may name a table that the log creates later, but not one that 
     },
     { stateMachines: () => [new Scripts({ directory: `${data}/machines` })] },
   );
-  const search = (table) => logJson('replay', moduleOf('scripts'), data, '--until', `sql("SELECT x FROM ${table}").length`);
+  const search = (table) =>
+    logJson('replay', moduleOf('scripts'), data, '--until', `sql("SELECT x FROM ${table}").length`);
   expect((await search('late')).json).toMatchObject({ holds: true, instanceId: instances[2] });
-  expect(await gaios(['log', 'replay', moduleOf('scripts'), data, '--until', 'sql("SELECT x FROM laet")'])).toMatchObject({
+  expect(
+    await gaios(['log', 'replay', moduleOf('scripts'), data, '--until', 'sql("SELECT x FROM laet")']),
+  ).toMatchObject({
     code: 1,
     err: expect.stringContaining('no such table: laet'),
   });

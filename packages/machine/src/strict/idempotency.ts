@@ -166,7 +166,12 @@ const forget = (store: Store, answer: Answer): void => {
   charge(store, answer, -1);
 };
 
-const charge = (store: Store, { subject, key, value }: Answer, sign: 1 | -1, usage = usageOf(store, subject)): void => {
+const charge = (
+  store: Store,
+  { subject, key, value }: Answer,
+  sign: 1 | -1,
+  usage = usageOf(store, subject),
+): void => {
   const table = usages(store);
   for (const [each, before] of usage) {
     const bytes = before + sign * (ANSWER_BYTES + subject.length + key.length + value.length);

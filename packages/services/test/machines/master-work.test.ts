@@ -50,7 +50,9 @@ test('retries that are due together leave the event loop its turns', async () =>
 });
 
 test('outcomes that keep coming share entries', async () => {
-  const { cluster, leader, list, done, status } = await start(MemoryList, { node: { tuning: { compareIntervalMs: 0 } } });
+  const { cluster, leader, list, done, status } = await start(MemoryList, {
+    node: { tuning: { compareIntervalMs: 0 } },
+  });
   await done(list.send(200));
   const before = leader.getNowInstanceId(0);
   const takesTwoMs = () => new Promise((resolve) => leader.timing.clock.setTimer(2, resolve));

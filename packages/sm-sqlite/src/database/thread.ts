@@ -2,6 +2,7 @@
 
 // Not `{ createRequire }`: the usual banner of an ES module bundle declares that name, too.
 import NodeModule from 'node:module';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { Worker } from 'node:worker_threads';
 import { GaiosError } from '@gaios/sm-base';
 import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
@@ -98,12 +99,16 @@ const takeThread = (): Thread => {
   if (thread !== undefined) return thread;
   const aborted = new Int32Array(new SharedArrayBuffer(4));
   // The arguments of the process, such as its loaders, are of no use to the thread.
-  const worker = new Worker(PROGRAM, { eval: true, workerData: { sqlite: findSqlite(), aborted }, execArgv: [] });
+  const worker = new Worker(PROGRAM, {
+    eval: true,
+    workerData: { sqlite: findSqlite(), aborted },
+    execArgv: [],
+  });
   return { worker, aborted };
 };
 
 /** `terminate` would crash the process if it met the thread in the addon. */
-const end = ({ worker }: Thread): void => worker.postMessage(undefined);
+const end = ({ worker }: Thread): void => worker.postMessage(undefined, []);
 
 const giveBack = (thread: Thread): void => {
   if (idle !== undefined || Atomics.load(thread.aborted, 0) !== 0) return end(thread);
@@ -133,5 +138,5 @@ const run = (text: string, path: string, argument?: string, signal?: AbortSignal
       settle({ code: 'unknown', message: 'the thread that reads the database ended without a result' });
     signal?.addEventListener('abort', abort);
     worker.on('message', answered).on('error', reject).on('exit', exited);
-    worker.postMessage({ text, path, argument });
+    worker.postMessage({ text, path, argument }, []);
   });

@@ -165,6 +165,9 @@ class PlainFunctions {
 
   #prepare(name: string, args: readonly unknown[]): Database.Statement {
     this.#memory ??= new Database(':memory:');
-    return this.#memory.prepare(`SELECT ${name}(${args.map(() => '?').join(', ')})`).pluck().safeIntegers();
+    return this.#memory
+      .prepare(`SELECT ${name}(${args.map(() => '?').join(', ')})`)
+      .pluck()
+      .safeIntegers();
   }
 }
