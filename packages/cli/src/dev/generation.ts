@@ -34,15 +34,16 @@ export class Generation {
       child.on('error', ({ message }) => child.pid === undefined && resolve({ message, exit: 'failed' }));
       child.once('close', (code, signal) => {
         const message = `the process that runs the nodes ended with ${signal ?? `exit code ${code}`}`;
-        resolve(failure ?? (this.#isStopping ? undefined : { message, exit: 'failed' }));
+        const isKilled = signal !== null;
+        resolve(failure ?? (this.#isStopping ? undefined : { message, exit: 'failed', isKilled }));
       });
     });
     this.loaded = Promise.race([next('loaded'), this.ended.then((why) => ({ stamps: {}, failure: why }))]);
     this.ready = next('ready');
   }
 
-  start(): void {
-    this.#send({ kind: 'start' });
+  start({ isSameCode }: { readonly isSameCode: boolean }): void {
+    this.#send({ kind: 'start', isSameCode });
   }
 
   /** The time limit begins when `limitAfter` resolves. */

@@ -21,7 +21,8 @@ export interface DevSettings {
 }
 
 export type Order =
-  | { readonly kind: 'start' }
+  /** With `isSameCode`, the nodes' folders were last served by this very code, so they need no carry-over. */
+  | { readonly kind: 'start'; readonly isSameCode: boolean }
   /** With `saves`, the data are kept for the next process. */
   | { readonly kind: 'stop'; readonly saves: boolean };
 
@@ -32,6 +33,8 @@ export interface Failure {
   readonly message: string;
   readonly exit: ExitName;
   readonly code?: string | undefined;
+  /** A signal has ended the process, and the process has reported no failure of its own. */
+  readonly isKilled?: boolean;
 }
 
 export type Report =

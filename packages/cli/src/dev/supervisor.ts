@@ -1,6 +1,7 @@
 /** Keeps the nodes of `gaios dev` running with the newest code that loads. */
 
 import { relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -17,6 +18,10 @@ export interface SupervisorOptions {
   readonly welcome: () => void;
 }
 
+/** Code that crashes its process at each start must not be started for ever. */
+const RESTARTS_MAX = 5;
+const RESTARTS_WINDOW_MS = 60_000;
+
 const errorOf = ({ message, exit, code }: Failure): CliError =>
   new CliError(message, { exit, ...(code === undefined ? {} : { code }) });
 
@@ -26,6 +31,10 @@ export class Supervisor {
   readonly #aborted: Promise<undefined>;
   #running: Generation | undefined;
   #stamps: Stamps = {};
+  /** Those of the code that has served on the nodes' folders. Undefined while other code takes the data over. */
+  #servedStamps: Stamps | undefined;
+  /** When the nodes were started again after a kill, within the window and since the last edit. */
+  #restartsMs: number[] = [];
   #hasServed = false;
   #hasReloaded = false;
 
@@ -35,7 +44,7 @@ export class Supervisor {
     this.#aborted = whenAborted(io.signal);
   }
 
-  /** Resolves after Ctrl-C. Rejects if the first code fails. Later code that fails only has to be edited again. */
+  /** Resolves after Ctrl-C. Rejects only if the first code fails before it serves, since an end may delete the data. */
   async run(): Promise<void> {
     try {
       const failure = await this.#reload();
@@ -54,12 +63,26 @@ export class Supervisor {
     if (event === undefined || this.#io.signal.aborted) return;
     if ('path' in event) {
       this.#hasReloaded = true;
+      this.#restartsMs = [];
       this.#say(`${printable(relative('', event.path) || '.')} has changed.`);
       return this.#tell(await this.#reload());
     }
     this.#running = undefined;
-    if (event.failure !== undefined && !this.#hasReloaded) throw errorOf(event.failure);
-    this.#tell(event.failure);
+    let { failure } = event;
+    if (failure !== undefined && !this.#hasServed && !this.#hasReloaded) throw errorOf(failure);
+    while (failure?.isKilled === true && this.#takeRestart()) {
+      this.#hasReloaded = true;
+      this.#say(`error: ${failure.message}. The nodes start again on the same data.`);
+      failure = await this.#reload();
+    }
+    this.#tell(failure);
+  }
+
+  /** Counts a restart, unless there were too many of late. */
+  #takeRestart(): boolean {
+    const nowMs = performance.now();
+    this.#restartsMs = this.#restartsMs.filter((atMs) => nowMs - atMs < RESTARTS_WINDOW_MS);
+    return !this.#io.signal.aborted && this.#restartsMs.push(nowMs) <= RESTARTS_MAX;
   }
 
   /** The old nodes serve until the new code has loaded. */
@@ -79,16 +102,19 @@ export class Supervisor {
       return loaded?.failure;
     }
     this.#stamps = loaded.stamps;
+    const isSameCode = isDeepStrictEqual(loaded.stamps, this.#servedStamps);
     // The old process may be at a breakpoint, so only Ctrl-C ends the wait for it.
     this.#tell(await this.#running?.stop({ saves: true }, settings.inspector && this.#aborted), false);
     this.#running = next;
-    if (!this.#io.signal.aborted) next.start();
-    void next.ready.then(() => this.#ready());
+    if (!isSameCode) this.#servedStamps = undefined;
+    if (!this.#io.signal.aborted) next.start({ isSameCode });
+    void next.ready.then(() => this.#ready(loaded.stamps, isSameCode));
     return undefined;
   }
 
-  #ready(): void {
-    if (this.#hasServed) this.#say('The nodes serve the new code.');
+  #ready(stamps: Stamps, isSameCode: boolean): void {
+    this.#servedStamps = stamps;
+    if (this.#hasServed) this.#say(isSameCode ? 'The nodes serve again.' : 'The nodes serve the new code.');
     else this.#options.welcome();
     this.#hasServed = true;
   }
@@ -101,7 +127,8 @@ export class Supervisor {
       this.#running === undefined
         ? 'The nodes have stopped, and the data is kept'
         : 'The nodes serve the old code';
-    this.#say(`${state}. Save a file to try again.`);
+    const hasFiles = this.#options.settings.path !== undefined;
+    this.#say(`${state}. ${hasFiles ? 'Save a file to try again' : 'Ctrl-C ends the command'}.`);
   }
 
   #say(text: string): void {

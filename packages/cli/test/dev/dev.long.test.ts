@@ -177,13 +177,51 @@ test('a command that stalls its group is dropped, and a real version beside its 
   await serve.prints('machines: Wallet2\n');
 });
 
+const TELLS_PID = `\nimport { writeFileSync } from 'node:fs'; export const start = () => writeFileSync('pid', String(process.pid));`;
+const signalNodes = (name: NodeJS.Signals): boolean =>
+  process.kill(Number(readFileSync(`${project.folder}/pid`, 'utf8')), name);
+
+test('killed nodes start again on the same data, and nodes that crash at each start wait for an edit', async () => {
+  const crashes = `\nimport { existsSync } from 'node:fs'; if (existsSync('crash')) process.kill(process.pid, 'SIGKILL');`;
+  const code = wallet() + notes(['CREATE TABLE notes (text TEXT)']) + TELLS_PID + crashes;
+  project.write('machines.ts', code);
+  await project.start();
+  const [money, table] = await machines(1, 2);
+  await Promise.all([money.pay(100), table.run("INSERT INTO notes VALUES ('a')")]);
+  const RESTART =
+    'error: the process that runs the nodes ended with SIGKILL. The nodes start again on the same data.\n';
+  expect(await project.says('serve again.\n', () => signalNodes('SIGKILL'))).toBe(
+    `${RESTART}The nodes serve again.\n`,
+  );
+  expect(await money.pay(1)).toBe(101);
+  expect(await table.rows('SELECT * FROM notes')).toEqual([{ text: 'a' }]);
+
+  project.write('crash', '');
+  expect(await project.says('Save a file', () => signalNodes('SIGKILL'))).toContain(RESTART.repeat(4));
+  rmSync(`${project.folder}/crash`);
+  await project.edit(code);
+  expect(await money.all()).toEqual({ paid: 101 });
+});
+
+test('the first code throws outside a handler, and the temporary data outlast that', async () => {
+  const throws = `\nprocess.on('SIGUSR2', () => { throw new Error('a bug'); });`;
+  project.write('machines.ts', wallet() + TELLS_PID + throws);
+  await project.start();
+  const [money] = await machines(1);
+  await money.pay(100);
+  expect(await project.says('Save a file', () => signalNodes('SIGUSR2'))).toContain('a bug');
+  await project.edit(wallet());
+  expect(await money.all()).toEqual({ paid: 100 });
+});
+
 test('after a kill, changed code takes the data from the logs', async () => {
-  const start = `\nimport { writeFileSync } from 'node:fs'; export const start = () => writeFileSync('pid', String(process.pid));`;
-  project.write('machines.ts', wallet() + start);
+  project.write('machines.ts', wallet() + TELLS_PID);
   await project.start('--data-dir', 'data');
   await (await machines(1))[0].pay(100);
-  process.kill(Number(readFileSync(`${project.folder}/pid`, 'utf8')), 'SIGKILL');
-  expect(await project.process.ended).toBe(1);
+  // Paused, so that the command cannot start the nodes again.
+  void project.process.signal('SIGSTOP');
+  signalNodes('SIGKILL');
+  await project.process.signal('SIGKILL');
 
   project.write('machines.ts', wallet({ state: 'paid: 0, fees: 7' }));
   await project.start('--data-dir', 'data');
@@ -242,7 +280,6 @@ test('each edit is a release, which keeps the data even where production would r
 });
 
 test('the data pass from classes to releases, through a kill, and back', async () => {
-  const start = `\nimport { writeFileSync } from 'node:fs'; export const start = () => writeFileSync('pid', String(process.pid));`;
   const table = notes(['CREATE TABLE notes (text TEXT)']);
   const asClasses = `export * from './machines.js';`;
   project.module = 'server.ts';
@@ -251,12 +288,15 @@ test('the data pass from classes to releases, through a kill, and back', async (
   await project.start('--data-dir', 'data');
   const [money, rows] = await machines(1, 2);
   await Promise.all([money.pay(100), rows.run("INSERT INTO notes VALUES ('a')")]);
-  await project.edit(SERVER + start, 'server.ts');
+  await project.edit(SERVER + TELLS_PID, 'server.ts');
   await project.edit(wallet({ fee: '10' }) + table);
   expect(await money.pay(1)).toBe(111);
-  process.kill(Number(readFileSync(`${project.folder}/pid`, 'utf8')), 'SIGKILL');
-  await project.says('Save a file', () => {});
+  await project.says('serve again', () => signalNodes('SIGKILL'));
+  expect(await money.all()).toEqual({ paid: 111 });
 
+  // The restart finds other code, which must not replay the log.
+  await project.says('serve the old code', () => project.write('machines.ts', 'class {'));
+  await project.says('the data is kept', () => signalNodes('SIGKILL'));
   await project.edit(wallet({ state: 'paid: 0, fees: 7', fee: '50' }) + table);
   expect(await money.all()).toEqual({ paid: 111, fees: 7 });
   await project.edit(asClasses, 'server.ts');
