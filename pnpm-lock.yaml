@@ -362,9 +362,15 @@ importers:
 
   examples/bank:
     dependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@gaios/sm-sqlite':
         specifier: workspace:*
         version: link:../../packages/sm-sqlite
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       gaios:
         specifier: workspace:*
         version: link:../../packages/node
@@ -395,6 +401,9 @@ importers:
       '@gaios/recipes':
         specifier: workspace:*
         version: link:../../packages/recipes
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       gaios:
         specifier: workspace:*
         version: link:../../packages/node

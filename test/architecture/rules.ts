@@ -162,7 +162,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     'gaios',
     'gaios/internal',
   ),
-  'examples/bank': impure('bank', 'gaios', '@gaios/sm-sqlite'),
+  'examples/bank': impure('bank', 'gaios', '@gaios/client', '@gaios/sm-sqlite'),
   'examples/echo': impure('echo', 'gaios/engine'),
   'examples/election': impure('election', 'gaios/engine'),
   'examples/jobs': impure('jobs', 'gaios', '@gaios/client', '@gaios/recipes', '@gaios/recipes/client'),

@@ -7,6 +7,8 @@ import { Statement } from './statement.ts';
 const Cents = z.int().min(1).max(1_000_000);
 const Transfer = z.object({ to: z.string().min(1).max(256), cents: Cents });
 
+const sum = (amounts: Iterable<number>): number => [...amounts].reduce((total, cents) => total + cents, 0);
+
 export interface Charge {
   account: string;
   cents: number;
@@ -37,7 +39,7 @@ export class Wallet extends StrictMachine<{ caller: Caller }> {
   });
 
   /** The money in this group. */
-  total = this.view(() => [...this.state.cents.values()].reduce((sum, cents) => sum + cents, 0));
+  total = this.view(() => sum(this.state.cents.values()));
 
   topUp = this.command(
     Cents,

@@ -9,7 +9,7 @@ process.on('disconnect', () => process.exit());
 
 const firstPort = Number(process.argv[3]);
 const addresses = [1, 2, 3].map((id) => `ws://127.0.0.1:${firstPort + id}/gaios`);
-const client = await connect(addresses, { timeoutMs: 60_000 });
+const client = await connect(addresses, { token: process.env['JOBS_TOKEN'], timeoutMs: 60_000 });
 const jobs = new Queue(client, 'jobs');
 
 await jobs.work(

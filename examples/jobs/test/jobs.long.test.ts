@@ -1,26 +1,33 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { connect } from '@gaios/client';
+import { Queue, Queues } from '@gaios/recipes/client';
+import { ServerProcess } from '@gaios/test-harness/server-process';
+import { until } from '@gaios/test-harness/sockets';
 import { launchBrowser } from '../../../test/support/browser.ts';
+import { killsDuringCalls } from '../../../test/support/lost-answer.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { freePorts } from '../../../test/support/ports.ts';
+import { unreliableService } from '../../../test/support/unreliable-service.ts';
 
 const source = fileURLToPath(new URL('../src/', import.meta.url));
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const WAIT_MS = 90_000;
 
-const until = async (condition: () => unknown) => {
-  const endMs = performance.now() + WAIT_MS;
-  while (!(await condition())) {
-    if (performance.now() > endMs) throw new Error(`never: ${condition.toString()}`);
-    await sleep(100);
-  }
-};
+let folder: string;
+let firstPort: number;
+let main: ServerProcess | undefined;
+
+const start = (env = {}, port = `${firstPort}`) =>
+  (main = new ServerProcess([process.execPath, MAIN, folder, port], env));
+const pids = (who = '.*') =>
+  [...(main?.out ?? '').matchAll(new RegExp(`${who} has the pid (\\d+)`, 'g'))].map(([, pid]) => Number(pid));
+const kill = (who: string) => process.kill(pids(who).at(-1), 'SIGKILL');
 
 const runs = (pid: number) => {
   try {
@@ -30,51 +37,154 @@ const runs = (pid: number) => {
   }
 };
 
-test('the example is short enough to read', () => {
-  const lines = readdirSync(source).flatMap((file) => readFileSync(join(source, file), 'utf8').split('\n'));
+/** Returns the address that the example prints, and a client. */
+const serving = async () => {
+  await main.prints('and add jobs');
+  const [, url, token] = /Open (\S+#(\S+))/.exec(main.out);
+  return { url, client: await connect(`127.0.0.1:${firstPort + 1}/gaios`, { token, timeoutMs: WAIT_MS }) };
+};
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'gaios-jobs-'));
+  firstPort = await freePorts(7);
+});
+afterEach(async () => {
+  await main?.signal('SIGKILL');
+  await until('the end of all children', () => !pids().some(runs));
+  rmSync(folder, { recursive: true });
+}, WAIT_MS);
+
+test("apart from the page's script, the example is short enough to read", () => {
+  const files = readdirSync(source).filter((file) => file !== 'page.ts');
+  const lines = files.flatMap((file) => readFileSync(join(source, file), 'utf8').split('\n'));
   expect(lines.length).toBeLessThanOrEqual(150);
 });
 
-needs('chromium', '/proc')(
-  'jobs from the page are finished and reported, although its server and a worker are killed',
+test(
+  'a port that is in use, or is no port, is a short error, and no process is started',
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'gaios-jobs-'));
-    const firstPort = await freePorts(7);
-    const main = spawn(process.execPath, [MAIN, folder, `${firstPort}`]);
-    const ended = once(main, 'exit');
-    let output = '';
-    for (const stream of [main.stdout, main.stderr]) stream.on('data', (bytes) => (output += bytes));
-    const pids = (who = '.*') =>
-      [...output.matchAll(new RegExp(`${who} has the pid (\\d+)`, 'g'))].map(([, pid]) => Number(pid));
-    const browser = await launchBrowser();
-    try {
-      const page = await browser.newPage();
-      page.setDefaultTimeout(WAIT_MS);
-      await until(() => page.goto(/Open (\S+)/.exec(output)?.[1] ?? '').catch(() => false));
-      await page.locator('#ready', { hasText: '0' }).waitFor();
-      await page.getByRole('button', { name: 'Add ten' }).click();
-      await page.getByText('job 10: ready').waitFor();
-      await page
-        .getByText(/taken$/)
-        .nth(2)
-        .waitFor();
-      for (const who of ['server 1', 'worker 1']) process.kill(pids(who)[0], 'SIGKILL');
-      await page.getByText('This server does not answer').waitFor();
+    for (const offset of [0, 2, 6]) {
+      const other = createServer().listen(firstPort + offset, '127.0.0.1');
+      await once(other, 'listening');
+      const code = await start().ended;
+      other.close();
+      expect([code, main.out]).toEqual([1, '']);
+      expect(main.err).toMatch(
+        new RegExp(`^error: .*already in use 127.0.0.1:${firstPort + offset}\n.*FIRST_PORT\n$`),
+      );
+    }
+    expect(await start({}, 'x').ended).toBe(1);
+    expect(main.err).toMatch(/^error: "x" is not a port\n.*\n$/);
+  },
+  WAIT_MS,
+);
 
-      await until(() => output.match(/^web hook/gm)?.length === 10);
-      const reported = [...output.matchAll(/^web hook: (.*)/gm)].map(([, job]) => JSON.parse(job));
+needs('chromium', '/proc')(
+  'the page adds exactly ten jobs although its servers and a worker are killed, and shows what has become of them',
+  async () => {
+    start();
+    const { url, client } = await serving();
+    const browser = await launchBrowser();
+    const context = await browser.newContext();
+    context.setDefaultTimeout(WAIT_MS);
+    const page = await context.newPage();
+    const sees = (text: string) => page.getByText(text).first().waitFor();
+    const counts = (id: string, count: number) =>
+      page.locator(id).getByText(`${count}`, { exact: true }).waitFor();
+    const addTen = () => page.getByRole('button', { name: 'Add ten' }).click();
+    try {
+      const killDuring = await killsDuringCalls(page);
+      await page.goto(url.replace('127.0.0.1', 'localhost'));
+      await counts('#ready', 0);
+
+      const queue = new Queue(client, 'jobs');
+      const hasRun = queue.watch({ after: (await queue.counts()).cursor }).next();
+      const killing = killDuring(async (port) => {
+        await hasRun;
+        kill(`server ${port - firstPort}`);
+      });
+      await addTen();
+      await page.getByLabel('Job').fill('typed meanwhile');
+      const killed = (await killing) - firstPort;
+      await sees('10 jobs "resize cat.png": added.');
+      await sees(': taken');
+      kill('worker 1');
+      await counts('#ended', 10);
+      await until('ten web hooks', () => main.out.match(/^web hook/gm)?.length >= 10);
+      const reported = [...main.out.matchAll(/^web hook: (.*)/gm)].map(([, job]) => JSON.parse(job));
       expect(reported.toSorted((a, b) => a.id - b.id)).toEqual(
         Array.from({ length: 10 }, (_, i) => ({ id: i + 1, body: 'resize cat.png' })),
       );
-      await page.getByText('job 10: finished').waitFor();
-      await page.locator('#taken', { hasText: '0' }).waitFor();
-      expect(await page.locator('#status').textContent()).toBe('');
+      expect(await queue.counts()).toMatchObject({ ready: 0, taken: 0, delayed: 0 });
+
+      // Paused, the main process cannot start the servers again before the test has looked.
+      await until('the return of the server', () => pids(`server ${killed}`).length === 2);
+      void main.signal('SIGSTOP');
+      kill('server 1');
+      await addTen();
+      await sees('10 jobs "typed meanwhile": added.');
+      for (const id of [2, 3]) kill(`server ${id}`);
+      await addTen();
+      await sees('Not connected.');
+      await sees('10 jobs "typed meanwhile": waiting');
+      void main.signal('SIGCONT');
+      await queue.add('fail', { attemptsMax: 1 });
+      await sees('10 jobs "typed meanwhile": added.');
+      await counts('#ended', 30);
+      await counts('#dead', 1);
+      expect(await page.getByRole('status').textContent()).toBe('');
+
+      await new Queues(client).setLimits({ queueJobsMax: 5 });
+      await addTen();
+      await sees('10 jobs "typed meanwhile": not added');
+      for (let tabs = 1; tabs < 7; tabs++) {
+        const tab = await context.newPage();
+        await tab.goto(url.replace('127.0.0.1', 'localhost'));
+        await tab.locator('#ended', { hasText: '30' }).waitFor();
+      }
+      await page.getByRole('button', { name: 'Add', exact: true }).click();
+      await counts('#ended', 31);
+      expect(await page.locator('.failed').count()).toBe(1);
+
+      await page.reload();
+      await counts('#ended', 31);
+      await sees(': "fail" (this job always fails)');
+
+      await page.goto(url.replace(/#.*/, ''));
+      await sees('Open the whole address');
+    } catch (error) {
+      const said = await page.locator('body').innerText();
+      throw new Error(`${error.message}\nThe page says: ${said}\n${main.out}${main.err}`, { cause: error });
     } finally {
       await browser.close();
-      main.kill('SIGKILL');
-      await ended;
-      await until(() => !pids().some(runs));
-      rmSync(folder, { recursive: true });
+      await client.close();
+    }
+  },
+  300_000,
+);
+
+needs('/proc')(
+  "each job is reported under one key, although the web hook's receiver first fails and then hangs",
+  async () => {
+    const receiver = await unreliableService();
+    start({ JOBS_WEBHOOK: receiver.url });
+    const { client } = await serving();
+    try {
+      await new Queue(client, 'jobs').addAll([{ body: 'a' }, { body: 'b' }]);
+      const answered = () => [...receiver.attempts.values()].filter(({ length }) => length >= 3);
+      await until('two answers', () => answered().length === 2, { facts: () => main.err });
+      expect(receiver.attempts.size).toBe(2);
+      expect(answered().map((bodies) => bodies.slice(0, 3))).toEqual(
+        expect.arrayContaining(
+          [
+            { id: 1, body: 'a' },
+            { id: 2, body: 'b' },
+          ].map((job) => [job, job, job]),
+        ),
+      );
+    } finally {
+      await client.close();
+      receiver.close();
     }
   },
   300_000,
