@@ -12,10 +12,10 @@ export interface ForkStatus {
    * - `code`: the same, and the source of its class differs, too. Never under a release.
    * - `repeated`: the same, within an hour of loading the state of the majority.
    * - `replay`: old entries had other outcomes than a majority once confirmed.
-   * - `split`: the replicas differ, and none has a majority.
+   * - `split`: the replicas differ, and none has a majority. A typed machine then refuses commands and linearizable views.
    */
   readonly cause: 'minority' | 'code' | 'repeated' | 'replay' | 'split';
-  /** `reloads`: it has stopped, and loads the state of others. `waits`: it has stopped until an operator acts. */
+  /** `serves`: it has not stopped. `reloads`: it has stopped, and loads the state of others. `waits`: it has stopped until an operator acts. */
   readonly reaction: 'serves' | 'reloads' | 'waits';
   /** What has happened, and what to do. For people. */
   readonly text: string;

@@ -20,6 +20,7 @@ export const liveView = async (
     left,
     options.guard,
   );
+  machine.checkSplit();
   // A copy, since it is kept for long, and shares its memory with other arguments.
   return machine.liveViews.answer({ ...request, argument: new Uint8Array(argument) }, definition, left());
 };
