@@ -60,7 +60,7 @@ describe('mistakes', () => {
     [
       'a field outside the state',
       (machine) => machine.calls++,
-      /mistake: .*Changed.add changes the field calls/,
+      /handler: the command Changed.add changes the field calls/,
     ],
     [
       'a rejection that is dropped',

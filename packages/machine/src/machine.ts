@@ -35,7 +35,7 @@ import { MachineReplica, REPLICA } from './replica/replica.ts';
  */
 export abstract class Machine<Event = never> extends SnapshotStateMachine implements AnyMachine<Event> {
   /**
-   * The data of the machine. Gaios saves nothing else, so keep no data in other fields. It must be plain data, and must
+   * The data of the machine. Gaios saves nothing else, so a command that changes another field fails. It must be plain data, and must
    * share no object with anything outside the machine.
    */
   abstract state: unknown;
@@ -111,11 +111,11 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
     };
   }
 
-  override execute(value: Uint8Array, { groupIdx, nowMs, instanceId, batchIndex }: ExecuteContext): unknown {
+  override execute(value: Uint8Array, { groupIdx, nowMs, instanceId, batchIndex, clusterVersion }: ExecuteContext): unknown {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.#replica.serve(groupIdx);
     try {
-      return this.#replica.execute(this.#store, value, nowMs, instanceId, batchIndex);
+      return this.#replica.execute(this.#store, value, nowMs, instanceId, batchIndex, clusterVersion);
     } catch (error) {
       if (!this.#replica.skipping.isStall(error)) this.#failure = { error };
       throw error;

@@ -134,13 +134,13 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   protected override apply(
     given: MachineDatabase,
     value: Uint8Array,
-    { nowMs, instanceId, batchIndex }: ExecuteContext,
+    { nowMs, instanceId, batchIndex, clusterVersion }: ExecuteContext,
   ): unknown {
     const database = withoutOptions(given);
     return this.#with(database, () => {
       const store = new EntryStore(database, value);
       store.createTables();
-      const reply = this.#replica.execute(store, value, nowMs, instanceId, batchIndex);
+      const reply = this.#replica.execute(store, value, nowMs, instanceId, batchIndex, clusterVersion);
       store.end();
       return reply;
     });

@@ -215,6 +215,16 @@ export const forkBugs = {
     [engine('checkpoints/distrust'), 'this.#parts.replaceLog(instanceId);', 'void instanceId;'],
     'logBeforeChoice',
   ),
+  'split-serves-on': bug(
+    'replicas that all differ go on taking commands',
+    [engine('audits/forks'), 'this.#own.size + this.#ofPeers.size === 0', 'this.#own.size >= 0'],
+    'noMajority',
+  ),
+  'writes-not-recorded': bug(
+    'an edit that changes only the state goes unnoticed after a crash',
+    [machine('replica/replica'), 'this.#writes.sum', '0 * this.#writes.sum'],
+    'unconfirmedPast',
+  ),
   'way-is-hashed': bug(
     'a timer that a handler sets twice counts twice',
     [machine('replica/outcomes'), 'set === undefined ? mixText(0, both) : -set', 'mixText(set ?? 0, both)'],

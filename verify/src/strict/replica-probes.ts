@@ -112,10 +112,16 @@ export const strictReplicaProbes = {
       isChecking: true,
       mistaken: ({ name }) => void found.push(name),
     };
-    for (const name of ['count', 'keepsOutside', 'importsChance', 'dropsRejection']) log.call(name);
+    for (const name of ['count', 'importsChance', 'dropsRejection']) log.call(name);
     for (const name of ['all', 'changesInView']) await endOf(() => log.view(name));
-    expectEqual('the mistakes', found, ['keepsOutside', 'importsChance', 'dropsRejection', 'changesInView']);
+    expectEqual('the mistakes', found, ['importsChance', 'dropsRejection', 'changesInView']);
     expectEqual('the count after the checks', machine.state.count, 1);
+  },
+
+  otherField: async (): Promise<void> => {
+    const machine = new First();
+    const reply = await endOf(() => new StrictLog(machine).call('keepsOutside'));
+    expectEqual('a command that changes another field, and that field', [reply, machine.outside], ['failed', 0]);
   },
 
   lateWork: async (): Promise<void> => {

@@ -19,8 +19,9 @@ const descend = (): number => 1 + descend();
 class Family extends StrictSqliteMachine {
   static readonly smId = 1;
   migrations = [SCHEMA];
-  kept: MachineDatabase | undefined;
-  keep = this.command(() => void (this.kept = this.database));
+  #kept: MachineDatabase | undefined;
+  keep = this.command(() => void (this.#kept = this.database));
+  readonly kept = (): MachineDatabase | undefined => this.#kept;
   addParent = this.command(() => this.database.run('INSERT INTO parents VALUES (NULL)'));
   recurse = this.command(() => descend());
   addOrphan = this.command(() => this.database.run('INSERT INTO children VALUES (2)'));
@@ -157,7 +158,7 @@ export const sqliteProbes = {
     const late = await withFamily('', (log, family) => {
       log.upgrade(1);
       log.call('keep');
-      return family.kept?.run('DELETE FROM children');
+      return family.kept()?.run('DELETE FROM children');
     });
     expectEqual('a write after its handler', late, 'TRANSACTION_ENDED');
   },

@@ -55,6 +55,7 @@ export class GroupAudit implements AuditHooks {
   replaced(): void {
     // The trial lasts a whole interval, so that the cause can show again.
     if (this.forks.isForked) this.comparison.schedule.beginTrial(1);
+    this.comparison.machines.dropUnconfirmed();
     this.forks.replaced();
   }
 

@@ -6,14 +6,11 @@ import { staticGroupsOf } from '../protocol/classes.ts';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
 import { invalid } from '../protocol/errors.ts';
 import { extendsNewRecipe } from '../replay/advice.ts';
-import type { Definition } from '../replica/definition.ts';
+import { RECIPES_ABOVE, type Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import type { Operation } from '../replica/rules.ts';
 import { EMPTY_STRICT_HEADER, strictOf } from '../replica/store.ts';
 import { versionRecords, type VersionRecord } from '../replica/versions.ts';
-
-/** The recipes have the smIds above this one. */
-const RECIPES_ABOVE = 99_000_000;
 
 export const recordUpgrade = (
   { store, header, instanceId }: Pick<Operation, 'store' | 'header' | 'instanceId'>,

@@ -113,7 +113,7 @@ const add = (frame: Frame, hash: number): void => {
   frame.hash = key === undefined ? mix(mix(frame.hash, 0), hash) : (frame.hash + mixText(hash, key)) | 0;
 };
 
-const hashOfLeaf = (value: unknown, pinned: Pinned | undefined): number => {
+export const hashOfLeaf = (value: unknown, pinned: Pinned | undefined): number => {
   if (typeof value === 'string') return mixText(mix(0, TAGS.text), value);
   if (typeof value === 'number') return mixNumber(mix(0, TAGS.number), value);
   if (value instanceof Uint8Array) return mixBytes(mix(0, TAGS.bytes), pinned?.leafOf(value) ?? value);

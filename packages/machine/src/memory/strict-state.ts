@@ -2,6 +2,7 @@
 
 import { decodeState, encodeState } from '@gaios/codec';
 import { InvariantViolation } from '@gaios/sm-base';
+import type { WriteHash } from '../hashes/writes.ts';
 import { featuresOf } from '../protocol/features.ts';
 import type { Definition } from '../replica/definition.ts';
 import { REPLICA, type MachineReplica } from '../replica/replica.ts';
@@ -44,6 +45,8 @@ export class StrictState implements Omit<UserState, keyof ClassState> {
   /** The plain state, while a handler runs that may still choose to change it in place. */
   #plain: unknown;
   #isInPlace = false;
+  /** The handler has asked for that. Whether it gets drafts instead depends on this process, so its writes are not hashed. */
+  #mayBeInPlace = false;
 
   /** @throws GaiosError NOT_ENCODABLE */
   constructor(machine: WithState) {
@@ -56,11 +59,11 @@ export class StrictState implements Omit<UserState, keyof ClassState> {
     this.initial = encodeState(machine.state, { exact: true });
   }
 
-  begin(isTrial: boolean, revision: number, _handler: number, hint?: (value: unknown) => void): Transaction {
+  begin(isTrial: boolean, revision: number, _handler: number, hint?: (value: unknown) => void, writes?: WriteHash): Transaction {
     const holder = this.holder;
     const before = holder.state;
     const transaction = new StateTransaction(before, revision);
-    this.#isInPlace = false;
+    this.#isInPlace = this.#mayBeInPlace = false;
     return {
       run: (handler) => {
         // A trial is undone, and an entry of revision 1 may have failed in a way that was mended later.
@@ -78,7 +81,7 @@ export class StrictState implements Omit<UserState, keyof ClassState> {
         if (this.#isInPlace) return;
         if (hint !== undefined) transaction.forEachWrittenKey(hint);
         transaction.state = holder.state;
-        holder.state = transaction.commit();
+        holder.state = transaction.commit(this.#mayBeInPlace ? undefined : writes);
       },
       rollback: () => {
         if (this.#isInPlace)
@@ -95,6 +98,7 @@ export class StrictState implements Omit<UserState, keyof ClassState> {
   changeInPlace(cannotFail: () => boolean): void {
     const holder = this.holder;
     const draft = holder.state;
+    this.#mayBeInPlace = true;
     if (this.#plain === undefined || isPinned(this.#plain)) return;
     holder.state = this.#plain;
     this.#isInPlace = cannotFail();

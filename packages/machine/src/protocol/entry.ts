@@ -121,6 +121,10 @@ export const kindOf = (value: Uint8Array): Kind | undefined => FORMAT_2.kinds[va
 export const nonceOf = (value: Uint8Array): string =>
   value.subarray(NONCE_AT, SEED_AT).reduce((text, byte) => text + HEX[byte]!, '');
 
+/** The first 32 bits of that nonce. */
+export const shortNonceOf = (value: Uint8Array): number =>
+  value[NONCE_AT]! | (value[NONCE_AT + 1]! << 8) | (value[NONCE_AT + 2]! << 16) | (value[NONCE_AT + 3]! << 24);
+
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
 /** The seed of an entry of format 2. It is no part of any id, so callers cannot predict what handlers draw from it. */

@@ -18,6 +18,9 @@ import type { Changes, Operation, Rules } from './rules.ts';
 import type { Header, Store } from './store.ts';
 import { validate } from '../schemas/validate.ts';
 
+/** The recipes have the smIds above this one. */
+export const RECIPES_ABOVE = 99_000_000;
+
 export interface DefinitionParts {
   readonly machine: object;
   /** The prototype of the class of Gaios that the machine extends. */
@@ -78,6 +81,11 @@ export class Definition {
   /** The API level of its release. Undefined for a class of this process. */
   get level(): number | undefined {
     return this.release && (this.release.level ?? API_LEVEL);
+  }
+
+  /** Whether the class is a recipe, and no subclass of one. It then has no code of the user. */
+  get isRecipe(): boolean {
+    return this.smId > RECIPES_ABOVE && Object.hasOwn(this.machine.constructor, 'smId');
   }
 
   get name(): string {

@@ -24,6 +24,14 @@ export interface OutcomeHashes {
   readonly hashes: Readonly<Record<string, string>>;
 }
 
+/** Hears of each entry that a class outside a release has executed. */
+export interface OutcomeWitness {
+  /** `hash` is never 0. If this throws, the entry must not take effect. */
+  executed(outcome: { readonly instanceId: number; readonly nonce: number; readonly hash: number }): void;
+  /** A replay may rightly give the entries so far other outcomes. */
+  drop(): void;
+}
+
 interface Sums {
   entries: number;
   replies: number;
@@ -39,6 +47,8 @@ const mixReply = (hash: number, { status, value }: Reply): number => mixBytes(mi
 export class Outcomes implements Store {
   /** False: the node compares nothing, so entries are spared the work. */
   isOn = true;
+  /** Set by a node that records the outcomes of single entries. It needs `isOn`. */
+  witness: OutcomeWitness | undefined;
   #sums = noSums();
   // Of the entry that is being executed. Its hashes count only once it has ended.
   #store!: Store;
@@ -95,6 +105,11 @@ export class Outcomes implements Store {
     sums.timers = mix(sums.timers, this.#timers);
     sums.effects = mix(sums.effects, this.#effects);
     return reply;
+  }
+
+  /** The hash of the entry that has just ended. The secret `seed` keeps it from confirming a guess of the data. */
+  hashOfLast(seed: Uint8Array, writes: number): number {
+    return mix(mix(mix(mix(mixBytes(writes, seed), this.#replies), this.#events), this.#timers), this.#effects) || 1;
   }
 
   // Outcomes

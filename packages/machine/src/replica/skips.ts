@@ -113,6 +113,15 @@ export class SkipState {
     return this.#held?.error;
   }
 
+  /** Whether an operator has skipped a handler of the present entry. */
+  get hasSkips(): boolean {
+    return this.#skips.length > 0;
+  }
+
+  get hasOverflows(): boolean {
+    return this.#overflows !== undefined;
+  }
+
   /** Whether the entry can be tried again after this error. */
   isStall(error: unknown): boolean {
     return error !== undefined && error === this.#stall;

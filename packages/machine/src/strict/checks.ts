@@ -4,7 +4,6 @@
  */
 
 import { encodeValue } from '@gaios/codec';
-import { printable } from '@gaios/sm-base';
 import { withLaterStopwatches } from '../determinism/other-clocks.ts';
 import { codeOf, isRejection, rejectionsDroppedBy } from '../protocol/rejection.ts';
 import type { UserState } from './user-state.ts';
@@ -21,17 +20,12 @@ export interface Runs<Verdict> {
 }
 
 export class HandlerChecks {
-  readonly #machine: object;
   readonly #isReleased: boolean;
   readonly #calls = new Map<string, number>();
   readonly #state: UserState;
   #initialStateVaries: boolean | undefined;
 
-  constructor(
-    { machine, release }: { readonly machine: object; readonly release: unknown },
-    state: UserState,
-  ) {
-    this.#machine = machine;
+  constructor({ release }: { readonly release: unknown }, state: UserState) {
     this.#isReleased = release !== undefined;
     this.#state = state;
   }
@@ -43,12 +37,9 @@ export class HandlerChecks {
   ): { readonly verdict: Verdict; readonly problem: string | undefined } {
     const calls = this.#calls.get(name) ?? 0;
     this.#calls.set(name, calls + 1);
-    const fields = calls < CALLS_COMPARED ? otherFieldsOf(this.#machine) : undefined;
-    const differs = fields !== undefined && textOf(...trial()) !== textOf(...withLaterStopwatches(trial));
+    const differs = calls < CALLS_COMPARED && textOf(...trial()) !== textOf(...withLaterStopwatches(trial));
     let verdict!: Verdict;
     const [dropped] = rejectionsDroppedBy(() => void (verdict = run()));
-    const field = fields && changedField(fields, otherFieldsOf(this.#machine));
-    if (field !== undefined) return { verdict, problem: keepsState(field) };
     if (differs) return { verdict, problem: DIFFERS };
     this.#initialStateVaries ??= this.#state.initialStateVaries?.(this.#isReleased) ?? false;
     if (this.#initialStateVaries && calls < CALLS_COMPARED) return { verdict, problem: VARIES };
@@ -56,9 +47,6 @@ export class HandlerChecks {
     return { verdict, problem: isDropped ? drops(codeOf(dropped)) : undefined };
   }
 }
-
-const keepsState = (field: string): string =>
-  `changes the field ${printable(field)}, which is neither saved nor undone. Keep all state in \`state\`, or in the database`;
 
 const DIFFERS =
   'behaves differently each time it runs on the same state, so replicas would differ. ' +
@@ -74,8 +62,6 @@ const drops = (code: string): string =>
 
 /** The same bytes for the same plain data. Empty for anything else, and for large values. */
 export const fingerprintOf = (value: unknown): Uint8Array => {
-  // Most fields are members, and an error for each would be slow.
-  if (typeof value === 'function') return new Uint8Array(0);
   try {
     return encodeValue(value, { exact: true, bytesMax: FINGERPRINT_BYTES_MAX });
   } catch {
@@ -85,18 +71,3 @@ export const fingerprintOf = (value: unknown): Uint8Array => {
 
 const textOf = (...parts: readonly Uint8Array[]): string =>
   parts.map((part) => Buffer.from(part).toString('latin1')).join();
-
-type Fields = ReadonlyMap<string, readonly [value: unknown, contents: string]>;
-
-const otherFieldsOf = (machine: object): Fields =>
-  new Map(
-    Object.entries(machine)
-      .filter(([name]) => name !== 'state')
-      .map(([name, value]) => [name, [value, textOf(fingerprintOf(value))]]),
-  );
-
-const changedField = (before: Fields, after: Fields): string | undefined =>
-  [...after].find(([name, [value, contents]]) => {
-    const [oldValue, oldContents] = before.get(name) ?? [];
-    return !Object.is(value, oldValue) || contents !== oldContents;
-  })?.[0];

@@ -1,5 +1,6 @@
 /** What the strict rules need of the place where the user's state is: an object's `state`, or a database. */
 
+import type { WriteHash } from '../hashes/writes.ts';
 import { featuresOf } from '../protocol/features.ts';
 import type { Definition } from '../replica/definition.ts';
 import type { Observer, Warning } from '../replica/rules.ts';
@@ -81,8 +82,9 @@ export interface UserState extends ClassState {
   /**
    * `isTrial`: it is going to be rolled back, and asked for its fingerprint. `revision`: that of the rules in force.
    * `handler`: its number within the entry, which is the same for all its runs. `hint`: see `Observer.changeHint`.
+   * `writes` gets what the handler writes, at the latest in the commit.
    */
-  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void): Transaction;
+  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void, writes?: WriteHash): Transaction;
   /**
    * Runs a view, undoes what it changes, and returns whether it has changed anything. Absent if a view
    * cannot.

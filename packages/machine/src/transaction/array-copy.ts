@@ -39,6 +39,9 @@ export class ArrayCopy implements Change, PathNode {
       throw notEncodable(this.parent, this.at, reasons.namedProperty('array'));
   }
 
+  /** All elements are adopted. */
+  hashRest(): void {}
+
   apply(): void {
     this.#adopted.forEach((stored, index) => (this.base[index] = stored));
     this.base.length = this.#adopted.length;

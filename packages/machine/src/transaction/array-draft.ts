@@ -3,6 +3,7 @@
  * every element through the proxy, and the common scans, which are several times faster without it.
  */
 
+import type { WriteHash } from '../hashes/writes.ts';
 import {
   ABSENT,
   callable,
@@ -45,6 +46,10 @@ export class ArrayDraft extends Draft {
       if (stored === ABSENT) throw notEncodable(this, index, reasons.hole);
       return adopt(stored, this, index);
     });
+  }
+
+  hashRest(writes: WriteHash): void {
+    for (const { start, length } of this.elements.kept) writes.value(length, this, start);
   }
 
   apply(): void {

@@ -5,6 +5,7 @@
 
 import { types } from 'node:util';
 import { kindOf, type Container } from '@gaios/codec';
+import type { WriteHash } from '../hashes/writes.ts';
 import type { Collection } from './collection-draft.ts';
 import { isObject } from './draft.ts';
 import { checkLeaf, checkWithCodec, copyLeaf, isLeaf } from './leaf-draft.ts';
@@ -44,12 +45,14 @@ const emptyContainer = (kind: Container): object => {
 
 export class Copier {
   readonly #baseOf: (visible: object) => object | undefined;
+  readonly #writes: WriteHash | undefined;
   readonly #copies = new Map<object, object>();
   /** In place of recursion, so that the engine's stack limits nothing. */
   readonly #unfilled: Unfilled[] = [];
 
   /** `baseOf` gives the object of the state that a visible one stands for, if any. */
-  constructor(baseOf: (visible: object) => object | undefined) {
+  constructor(baseOf: (visible: object) => object | undefined, writes?: WriteHash) {
+    this.#writes = writes;
     this.#baseOf = baseOf;
   }
 
@@ -67,6 +70,7 @@ export class Copier {
   #begin(value: unknown, parent: PathNode | undefined, at: unknown): unknown {
     if (!isObject(value)) {
       checkPrimitive(value, parent, at);
+      this.#writes?.value(value, parent, at);
       return value;
     }
     const known = this.#baseOf(value) ?? this.#copies.get(value);
@@ -83,6 +87,7 @@ export class Copier {
       copy = emptyContainer(kind);
       this.#unfilled.push({ kind, parent, at, source: value, copy });
     }
+    this.#writes?.value(copy, parent, at);
     this.#copies.set(value, copy);
     return copy;
   }

@@ -9,6 +9,7 @@
 import { inspect } from 'node:util';
 import type { Container } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
+import type { WriteHash } from '../hashes/writes.ts';
 import type { Features } from '../protocol/features.ts';
 import { notEncodable, pathTo, reasons, type PathNode } from './path.ts';
 
@@ -21,6 +22,8 @@ export interface Change {
   readonly base: object;
   /** Throws if the change cannot be stored. Leaves the state as it is. */
   prepare(adopt: Adopt): void;
+  /** Adds what `prepare` has not adopted, such as deletions. */
+  hashRest(writes: WriteHash): void;
   /** Does not fail. */
   apply(): void;
 }
@@ -177,6 +180,7 @@ export abstract class Draft implements ProxyHandler<object>, Change, PathNode {
   }
 
   abstract prepare(adopt: Adopt): void;
+  abstract hashRest(writes: WriteHash): void;
   abstract apply(): void;
   /** A plain object of the same kind that holds the visible values. */
   abstract shallowCopy(): object;

@@ -2,6 +2,7 @@
 
 import { kindOf } from '@gaios/codec';
 import type { GaiosError } from '@gaios/sm-base';
+import type { WriteHash } from '../hashes/writes.ts';
 import { featuresOf, type Features } from '../protocol/features.ts';
 import { ArrayCopy } from './array-copy.ts';
 import { ArrayDraft } from './array-draft.ts';
@@ -81,8 +82,9 @@ export class Drafts implements Scope {
   }
 
   /** Returns the plain state for the visible one. `before` is the plain state so far. If it throws, nothing has been written. */
-  commit(root: unknown, before: unknown): unknown {
-    const state = this.prepare(root);
+  commit(root: unknown, before: unknown, writes?: WriteHash): unknown {
+    const state = this.prepare(root, writes);
+    if (writes !== undefined) for (const change of this.changes) change.hashRest(writes);
     keepForPins(this.changes, before, state);
     for (const change of this.changes) change.apply();
     return state;
@@ -97,13 +99,15 @@ export class Drafts implements Scope {
   }
 
   /** Checks and copies all that is to be written. */
-  prepare(root: unknown): unknown {
+  prepare(root: unknown, writes?: WriteHash): unknown {
     if (this.refusal !== undefined) throw this.refusal;
     for (const draft of this.#standIns) checkStandIn(draft);
     const adopt = (stored: unknown, parent: PathNode | undefined, at: unknown): unknown => {
       if (!isObject(stored)) checkPrimitive(stored, parent, at);
       else if (this.#known.get(stored) === NEW)
-        return (this.#copier ??= new Copier((visible) => this.#baseOf(visible))).copy(stored, parent, at);
+        return (this.#copier ??= new Copier((visible) => this.#baseOf(visible), writes)).copy(stored, parent, at);
+      // An object of the state has only moved.
+      writes?.value(isObject(stored) ? undefined : stored, parent, at);
       return stored;
     };
     const state = adopt(this.store(root), undefined, undefined);

@@ -185,6 +185,11 @@ export class Elements {
     });
   }
 
+  /** The ranges of the base that stay. */
+  get kept(): Range[] {
+    return this.#pieces.filter((piece): piece is Range => !Array.isArray(piece));
+  }
+
   /** Writes the changes to the base. `mapChanged` must have passed. */
   apply(): void {
     const base = this.#base;

@@ -1,5 +1,6 @@
 /** What the drafts of objects, maps and sets share: entries in the order of insertion, with the changes kept apart. */
 
+import type { WriteHash } from '../hashes/writes.ts';
 import { ABSENT, Draft } from './draft.ts';
 
 export abstract class KeyedDraft extends Draft {
@@ -14,6 +15,11 @@ export abstract class KeyedDraft extends Draft {
 
   /** The value in the base, or `ABSENT`. */
   protected abstract baseValue(key: unknown): unknown;
+
+  hashRest(writes: WriteHash): void {
+    if (this.isCleared) writes.value(ABSENT, this.parent, this.at);
+    this.changed?.forEach((value, key) => value === ABSENT && writes.value(ABSENT, this, key));
+  }
 
   /** The stored value, or `ABSENT`. */
   find(key: unknown): unknown {

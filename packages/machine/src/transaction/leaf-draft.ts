@@ -4,6 +4,7 @@
  */
 
 import { encodeValue } from '@gaios/codec';
+import type { WriteHash } from '../hashes/writes.ts';
 import type { Change } from './draft.ts';
 import { notEncodable, pathTo, type PathNode } from './path.ts';
 
@@ -64,6 +65,10 @@ export class LeafDraft implements Change {
     checkLeaf(this.#kind, visible, this.#parent, this.#at);
     if (this.#kind !== 'date' && (visible as Uint8Array).length !== (base as Uint8Array).length)
       throw notEncodable(this.#parent, this.#at, 'its memory was transferred; transfer a copy');
+  }
+
+  hashRest(writes: WriteHash): void {
+    if (this.isChanged) writes.value(this.visible, this.#parent, this.#at);
   }
 
   apply(): void {

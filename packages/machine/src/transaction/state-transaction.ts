@@ -2,6 +2,7 @@
 
 import { decodeState, encodeState } from '@gaios/codec';
 import { InvariantViolation } from '@gaios/sm-base';
+import type { WriteHash } from '../hashes/writes.ts';
 import { REVISION } from '../protocol/revisions.ts';
 import { Draft } from './draft.ts';
 import { Drafts } from './drafts.ts';
@@ -79,12 +80,12 @@ export class StateTransaction {
    * @throws GaiosError NOT_ENCODABLE or VALUE_TOO_LARGE, with `facts.path`; TRANSACTION_ENDED if the state holds
    * something that another handler has read
    */
-  commit(): unknown {
+  commit(writes?: WriteHash): unknown {
     const drafts = this.#drafts;
     if (drafts.status !== 'open') throw new InvariantViolation('only an open transaction is committed');
     drafts.status = 'read-only';
     try {
-      const state = drafts.commit(this.state, this.#plain);
+      const state = drafts.commit(this.state, this.#plain, writes);
       this.#isCommitted = true;
       return state;
     } finally {

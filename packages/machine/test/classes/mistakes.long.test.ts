@@ -27,6 +27,7 @@ const failing = [
     'a throw': [() => fail(new Error('no such user')), /threw: no such user/],
     'a TypeError': [(machine) => machine.user.name, /threw: Cannot read properties of undefined/],
     'a misspelt variable': [() => totl + 1, /threw: totl is not defined/],
+    'state in another field': [(machine) => void machine.cache.set('key', 1), /changes the field cache/],
     'a thrown string': [() => fail('oops'), /threw: oops/],
     'a thrown undefined': [() => fail(undefined), /threw: a value that is not an Error/],
     'a UNIQUE violation': [(machine) => machine.insert('changed', 2), /threw: UNIQUE constraint failed/],
@@ -119,7 +120,6 @@ const forking = everywhere({
   'the days by process.hrtime': [() => Math.floor(process.hrtime()[0] / 86_400), /behaves differently/],
   'the days by process.hrtime.bigint': [() => process.hrtime.bigint() / 10n ** 14n, /behaves differently/],
   'the days by process.uptime': [() => Math.floor(process.uptime() / 86_400), /behaves differently/],
-  'state in another field': [(machine) => void machine.cache.set('key', 1), /changes the field cache/],
   'a reject that is dropped': [() => void reject('NO'), /called reject\('NO'\) and then succeeded/],
 });
 

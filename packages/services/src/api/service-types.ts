@@ -10,6 +10,8 @@ import type { Watchdog } from './watchdog.ts';
 export interface ServicePorts {
   /** For the testkit: tells a node in which handler its last process has ended. */
   readonly watchdog?: Watchdog | undefined;
+  /** For the testkit: takes the place of the file `gaios.outcomes`. */
+  readonly outcomes?: { read(): Uint8Array; write(bytes: Uint8Array, position: number): void } | undefined;
   /** Takes the place of `clients.address`. */
   readonly clients?: ClientListener | undefined;
   /**

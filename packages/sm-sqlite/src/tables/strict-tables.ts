@@ -12,6 +12,7 @@ import {
   type Takeover,
   type TakeoverPlan,
   type Warning,
+  type WriteHash,
 } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
@@ -59,7 +60,7 @@ export class StrictTables implements Omit<UserState, keyof ClassState> {
     this.parts = parts;
   }
 
-  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void): Transaction {
+  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void, writes?: WriteHash): Transaction {
     const { shared } = this.parts;
     const user = shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
@@ -69,7 +70,8 @@ export class StrictTables implements Omit<UserState, keyof ClassState> {
     const features = this.featuresAt(revision);
     let mayHaveAnalyzed = false;
     const rules = { isStrict: true, features, lastInsertRowid };
-    UserDatabase.beginPart(user, 'operation', rules, ({ isAboutRows }, parameters) => {
+    UserDatabase.beginPart(user, 'operation', rules, ({ sql, isAboutRows }, parameters) => {
+      writes?.statement(sql, parameters);
       hint?.(parameters);
       mayHaveAnalyzed ||= !isAboutRows;
       watch.beforeStatement();

@@ -14,7 +14,7 @@ const OTHERS = 0o007;
 /** A folder with this bit is meant for all users, as `/tmp` is. */
 const STICKY = 0o1000;
 const OURS =
-  /^(gaios\.(db|journal|segment|marker|place|lock|pid|ballast|cluster|met|restore)\b|set-aside-|(checkpoints|machines|trials|repair\.pending|skips\.json|watchdog\.json)$)/;
+  /^(gaios\.(db|journal|segment|marker|place|lock|pid|ballast|cluster|met|restore|outcomes)\b|set-aside-|(checkpoints|machines|trials|repair\.pending|skips\.json|watchdog\.json)$)/;
 const OURS_IN_MACHINES = /^(\d+-\d+|group-\d+-sm-\d+)(-set-aside-\d+)?$/;
 
 /** A data folder may also hold other things, such as the application. Then only our part of it is closed. */
