@@ -111,7 +111,10 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
     };
   }
 
-  override execute(value: Uint8Array, { groupIdx, nowMs, instanceId, batchIndex, clusterVersion }: ExecuteContext): unknown {
+  override execute(
+    value: Uint8Array,
+    { groupIdx, nowMs, instanceId, batchIndex, clusterVersion }: ExecuteContext,
+  ): unknown {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.#replica.serve(groupIdx);
     try {

@@ -52,7 +52,7 @@ test('commands and views get a bigint only for an INTEGER that a number cannot h
   expect([log.call(read), log.view(read)]).toEqual([expected, expected]);
 });
 
-test('a step with a version keeps the digits, and a plain step reads what it did in earlier releases', () => {
+test('a step keeps the digits, with a version or without', () => {
   const seen = [];
   const step = (database) => void seen.push(database.value(`SELECT ${ID}`));
   class Migrated extends Users {
@@ -62,5 +62,21 @@ test('a step with a version keeps the digits, and a plain step reads what it did
   }
   const users = bench.keep(new Migrated({ directory: bench.folder() }));
   users.execute(bytes(''), contextOf(0, { instanceId: 1, batchIndex: 0, nowMs: 1, version: 2 }));
-  expect(seen).toEqual([Number(ID), ID]);
+  expect(seen).toEqual([ID, ID]);
+});
+
+test('a plain step reads the rows of a checkpoint as it did in the release that could run it', async () => {
+  const old = bench.keep(new Users({ directory: bench.folder() }));
+  old.body = (database) => database.run('INSERT INTO users VALUES (?, 7, NULL)', ID);
+  old.execute(bytes(''), contextOf(0, { instanceId: 1, batchIndex: 0, nowMs: 1 }));
+  const seen = [];
+  class Migrated extends Users {
+    migrations = [TABLE, (database) => void seen.push(database.value('SELECT id FROM users'))];
+  }
+  const users = bench.keep(new Migrated({ directory: bench.folder() }));
+  old.lockCheckpointState(0, 1);
+  const { directory, files } = old.getCheckpointState(0);
+  await users.loadCheckpointState(0, directory, files, 1);
+  old.unlockCheckpointState(0);
+  expect(seen.at(-1)).toBe(Number(ID));
 });

@@ -121,7 +121,11 @@ export const strictReplicaProbes = {
   otherField: async (): Promise<void> => {
     const machine = new First();
     const reply = await endOf(() => new StrictLog(machine).call('keepsOutside'));
-    expectEqual('a command that changes another field, and that field', [reply, machine.outside], ['failed', 0]);
+    expectEqual(
+      'a command that changes another field, and that field',
+      [reply, machine.outside],
+      ['failed', 0],
+    );
   },
 
   lateWork: async (): Promise<void> => {

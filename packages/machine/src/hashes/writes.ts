@@ -25,8 +25,10 @@ const shallow = (value: unknown): number =>
     : hashOfLeaf(value, undefined);
 
 const ofParameters = (value: unknown, depth: number): number => {
-  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || depth === 0) return shallow(value);
-  if (Array.isArray(value)) return value.reduce((hash: number, each) => mix(hash, ofParameters(each, depth - 1)), 0);
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || depth === 0)
+    return shallow(value);
+  if (Array.isArray(value))
+    return value.reduce((hash: number, each) => mix(hash, ofParameters(each, depth - 1)), 0);
   // Other replicas would not call a getter a second time.
   return Object.entries(Object.getOwnPropertyDescriptors(value)).reduce(
     (hash, [name, property]) => mix(mixText(hash, name), shallow(property.value)),
@@ -48,6 +50,7 @@ export class WriteHash {
 
   /** A statement of SQL. */
   statement(sql: string, parameters: unknown): void {
-    if (!IS_QUERY.test(sql)) this.sum = (this.sum + mixText(ofParameters(parameters, PARAMETER_DEPTH), sql)) | 0;
+    if (!IS_QUERY.test(sql))
+      this.sum = (this.sum + mixText(ofParameters(parameters, PARAMETER_DEPTH), sql)) | 0;
   }
 }

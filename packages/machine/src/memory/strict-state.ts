@@ -59,7 +59,13 @@ export class StrictState implements Omit<UserState, keyof ClassState> {
     this.initial = encodeState(machine.state, { exact: true });
   }
 
-  begin(isTrial: boolean, revision: number, _handler: number, hint?: (value: unknown) => void, writes?: WriteHash): Transaction {
+  begin(
+    isTrial: boolean,
+    revision: number,
+    _handler: number,
+    hint?: (value: unknown) => void,
+    writes?: WriteHash,
+  ): Transaction {
     const holder = this.holder;
     const before = holder.state;
     const transaction = new StateTransaction(before, revision);

@@ -123,7 +123,10 @@ export const nonceOf = (value: Uint8Array): string =>
 
 /** The first 32 bits of that nonce. */
 export const shortNonceOf = (value: Uint8Array): number =>
-  value[NONCE_AT]! | (value[NONCE_AT + 1]! << 8) | (value[NONCE_AT + 2]! << 16) | (value[NONCE_AT + 3]! << 24);
+  value[NONCE_AT]! |
+  (value[NONCE_AT + 1]! << 8) |
+  (value[NONCE_AT + 2]! << 16) |
+  (value[NONCE_AT + 3]! << 24);
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 

@@ -93,7 +93,8 @@ const undoOf =
   (shape: Shape<object>, object: object, before: readonly unknown[]): Undo =>
   () => {
     const after = shape.read(object);
-    if (after.length === before.length && after.every((each, at) => Object.is(each, before[at]))) return false;
+    if (after.length === before.length && after.every((each, at) => Object.is(each, before[at])))
+      return false;
     shape.write(object, before);
     return true;
   };
@@ -108,7 +109,8 @@ const properties: Shape<object> = {
   // A getter may return something new each time, so it is not called.
   read: (object) => {
     const contents: unknown[] = [];
-    for (const key of Object.keys(object)) contents.push(key, Object.getOwnPropertyDescriptor(object, key)?.value);
+    for (const key of Object.keys(object))
+      contents.push(key, Object.getOwnPropertyDescriptor(object, key)?.value);
     return contents;
   },
   write: (object, contents) => {
@@ -164,4 +166,14 @@ const date: Shape<Date> = {
   write: (value, [ms]) => void value.setTime(ms as number),
 };
 
-const SHAPES = { object: properties, dictionary: properties, array, map, set, bytes, buffer: bytes, date, other: undefined };
+const SHAPES = {
+  object: properties,
+  dictionary: properties,
+  array,
+  map,
+  set,
+  bytes,
+  buffer: bytes,
+  date,
+  other: undefined,
+};

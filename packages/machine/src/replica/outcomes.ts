@@ -109,7 +109,10 @@ export class Outcomes implements Store {
 
   /** The hash of the entry that has just ended. The secret `seed` keeps it from confirming a guess of the data. */
   hashOfLast(seed: Uint8Array, writes: number): number {
-    return mix(mix(mix(mix(mixBytes(writes, seed), this.#replies), this.#events), this.#timers), this.#effects) || 1;
+    return (
+      mix(mix(mix(mix(mixBytes(writes, seed), this.#replies), this.#events), this.#timers), this.#effects) ||
+      1
+    );
   }
 
   // Outcomes

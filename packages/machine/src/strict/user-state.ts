@@ -84,7 +84,13 @@ export interface UserState extends ClassState {
    * `handler`: its number within the entry, which is the same for all its runs. `hint`: see `Observer.changeHint`.
    * `writes` gets what the handler writes, at the latest in the commit.
    */
-  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void, writes?: WriteHash): Transaction;
+  begin(
+    isTrial: boolean,
+    revision: number,
+    handler: number,
+    hint?: (value: unknown) => void,
+    writes?: WriteHash,
+  ): Transaction;
   /**
    * Runs a view, undoes what it changes, and returns whether it has changed anything. Absent if a view
    * cannot.

@@ -105,7 +105,11 @@ export class Drafts implements Scope {
     const adopt = (stored: unknown, parent: PathNode | undefined, at: unknown): unknown => {
       if (!isObject(stored)) checkPrimitive(stored, parent, at);
       else if (this.#known.get(stored) === NEW)
-        return (this.#copier ??= new Copier((visible) => this.#baseOf(visible), writes)).copy(stored, parent, at);
+        return (this.#copier ??= new Copier((visible) => this.#baseOf(visible), writes)).copy(
+          stored,
+          parent,
+          at,
+        );
       // An object of the state has only moved.
       writes?.value(isObject(stored) ? undefined : stored, parent, at);
       return stored;

@@ -35,7 +35,8 @@ const shopWith = (handler) => {
   const replica = replicaOf(machine);
   replica.observer = { ...replica.observer, failed: ({ message }) => failures.push(message) };
   log.upgrade();
-  const look = () => decodeValue(replica.view(0, { name: 'look', argument: encodeValue(undefined), gid: 1 }).value);
+  const look = () =>
+    decodeValue(replica.view(0, { name: 'look', argument: encodeValue(undefined), gid: 1 }).value);
   return { ...log, failures, look };
 };
 
@@ -81,7 +82,11 @@ test('a handler may read the fields, put them into the state, and use an instanc
     shop.state.kept = shop.settings;
     return shop.cache.get('a').hits + shop.nextId;
   });
-  expect([call('order'), machine.state.kept, machine.logger.lines]).toEqual([1, initial().settings, ['ordered']]);
+  expect([call('order'), machine.state.kept, machine.logger.lines]).toEqual([
+    1,
+    initial().settings,
+    ['ordered'],
+  ]);
 });
 
 test('the program may set fields between handlers, and a getter is no change', () => {
@@ -99,7 +104,14 @@ test('the program may set fields between handlers, and a getter is no change', (
 
 test('an entry of cluster version 1 replays as it ran', () => {
   const { call, machine } = shopWith((shop) => shop.nextId++);
-  const command = { kind: 'command', name: 'order', argument: encodeValue(undefined), session: '', number: 0, floor: 0 };
+  const command = {
+    kind: 'command',
+    name: 'order',
+    argument: encodeValue(undefined),
+    session: '',
+    number: 0,
+    floor: 0,
+  };
   const entry = encodeEntry({ kind: 'commands', commands: [command], version: 1 }, random);
   const at = { groupIdx: 0, instanceId: 2, batchIndex: 0, nowMs: 1_000, clusterVersion: 1 };
   expect([machine.execute(entry, at).status, call('order'), machine.nextId]).toEqual(['result', 'failed', 2]);

@@ -8,7 +8,13 @@ import { byHand } from './by-hand.ts';
 const hashOf = (handler) => {
   class Shop extends StrictMachine {
     static smId = 1;
-    state = { a: 0, b: 0, list: [1, 2, 3], users: new Map([1, 2].map((id) => [id, { cents: 0 }])), at: new Date(0) };
+    state = {
+      a: 0,
+      b: 0,
+      list: [1, 2, 3],
+      users: new Map([1, 2].map((id) => [id, { cents: 0 }])),
+      at: new Date(0),
+    };
     order = this.command(() => handler(this.state));
   }
   const log = byHand(new Shop());
@@ -43,6 +49,8 @@ test('differs with each change of the state, although the replies are equal', ()
 
 test('leaves out reads, the order of writes, and what was undone', () => {
   const plain = hashOf((state) => void ((state.a = 1), (state.b = 2)));
-  expect(hashOf((state) => void ((state.b = 2), (state.a = 5), (state.a = state.list[0] + +state.at)))).toBe(plain);
+  expect(hashOf((state) => void ((state.b = 2), (state.a = 5), (state.a = state.list[0] + +state.at)))).toBe(
+    plain,
+  );
   expect(hashOf((state) => (state.a++, reject('NO')))).toBe(hashOf(() => reject('NO')));
 });

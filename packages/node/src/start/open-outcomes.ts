@@ -22,7 +22,9 @@ export const openOutcomes = ({ dataDir, ports }: NodeOptions, logger: Logger): O
   const failed = (error: unknown): void => {
     if (hasWarned || (error as NodeJS.ErrnoException).code === 'ENOENT') return;
     hasWarned = true;
-    logger.log('warn', `${path} cannot be used, so an edit of a class may go unnoticed after a crash`, { error });
+    logger.log('warn', `${path} cannot be used, so an edit of a class may go unnoticed after a crash`, {
+      error,
+    });
   };
   return {
     read: () => {
@@ -37,7 +39,8 @@ export const openOutcomes = ({ dataDir, ports }: NodeOptions, logger: Logger): O
       if (isClosed) return;
       try {
         fd ??= openSync(path, constants.O_WRONLY | constants.O_CREAT, MODE);
-        if (writeSync(fd, bytes, 0, bytes.length, position) < bytes.length) failed(new Error('a write was cut short'));
+        if (writeSync(fd, bytes, 0, bytes.length, position) < bytes.length)
+          failed(new Error('a write was cut short'));
       } catch (error) {
         failed(error);
       }

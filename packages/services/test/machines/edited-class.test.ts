@@ -22,7 +22,10 @@ const onSqlite = (fee) =>
   class Wallet extends StrictSqliteMachine {
     static smId = 1;
     migrations = ['CREATE TABLE deposits (cents INTEGER)'];
-    deposit = this.command(unchecked(), (cents) => void this.database.run('INSERT INTO deposits VALUES (?)', cents - fee));
+    deposit = this.command(
+      unchecked(),
+      (cents) => void this.database.run('INSERT INTO deposits VALUES (?)', cents - fee),
+    );
     balance = this.view(() => this.database.value('SELECT total(cents) FROM deposits'));
   };
 
@@ -50,16 +53,32 @@ const start = async (classOf, voters) => {
       code.set(nodeId, classFor(nodeId));
       if (!files.has(nodeId)) files.set(nodeId, outcomesInMemory());
     }
-    await cluster.complete(Promise.all(nodeIds.map((nodeId) => cluster.boot(nodeId, { ports: { outcomes: files.get(nodeId) } }))));
+    await cluster.complete(
+      Promise.all(nodeIds.map((nodeId) => cluster.boot(nodeId, { ports: { outcomes: files.get(nodeId) } }))),
+    );
   };
   await run(classOf);
   const at = (nodeId) => cluster.node(nodeId).machine(1);
-  const balanceAt = (nodeId, options) => cluster.complete(at(nodeId).balance(options).catch(({ code: why }) => why));
+  const balanceAt = (nodeId, options) =>
+    cluster.complete(
+      at(nodeId)
+        .balance(options)
+        .catch(({ code: why }) => why),
+    );
   return {
     cluster,
     run,
     balanceAt,
-    balances: () => cluster.complete(Promise.all(cluster.nodeIds.map((nodeId) => at(nodeId).balance().catch(({ code: why }) => why)))),
+    balances: () =>
+      cluster.complete(
+        Promise.all(
+          cluster.nodeIds.map((nodeId) =>
+            at(nodeId)
+              .balance()
+              .catch(({ code: why }) => why),
+          ),
+        ),
+      ),
     deposit: (nodeId = 1) => cluster.complete(at(nodeId).deposit(100)),
     group: (nodeId) => cluster.node(nodeId).status().groups[0],
   };
@@ -69,20 +88,23 @@ describe.each([
   ['in memory', inMemory],
   ['on SQLite', onSqlite],
 ])('%s', (_, walletWith) => {
-  test.each([1, 3])('%i nodes refuse the edit, also twice, and the previous code finds everything', async (voters) => {
-    const { cluster, run, deposit, balances, group } = await start(() => walletWith(0), voters);
-    await deposit();
-    await deposit();
-    await balances();
-    for (let count = 0; count < 2; count++) {
-      await run(() => walletWith(5));
-      await cluster.advance(3_000);
-      expect(await balances()).toEqual(Array(voters).fill('GROUP_STALLED'));
-      expect(group(1).reason).toMatch(/Wallet now gives the entry .* another outcome.*previous code/);
-    }
-    await run(() => walletWith(0));
-    expect(await balances()).toEqual(Array(voters).fill(200));
-  });
+  test.each([1, 3])(
+    '%i nodes refuse the edit, also twice, and the previous code finds everything',
+    async (voters) => {
+      const { cluster, run, deposit, balances, group } = await start(() => walletWith(0), voters);
+      await deposit();
+      await deposit();
+      await balances();
+      for (let count = 0; count < 2; count++) {
+        await run(() => walletWith(5));
+        await cluster.advance(3_000);
+        expect(await balances()).toEqual(Array(voters).fill('GROUP_STALLED'));
+        expect(group(1).reason).toMatch(/Wallet now gives the entry .* another outcome.*previous code/);
+      }
+      await run(() => walletWith(0));
+      expect(await balances()).toEqual(Array(voters).fill(200));
+    },
+  );
 
   test('a class with a new command is not refused', async () => {
     const { run, deposit, balances } = await start(() => walletWith(0), 1);
@@ -104,7 +126,10 @@ test('other writes to the same state are not refused once a round has confirmed 
   await run(
     () =>
       class extends inMemory(0) {
-        deposit = this.command(unchecked(), (cents) => void (this.state = { cents: this.state.cents + cents }));
+        deposit = this.command(
+          unchecked(),
+          (cents) => void (this.state = { cents: this.state.cents + cents }),
+        );
       },
   );
   expect(await balances()).toEqual([100]);
@@ -143,7 +168,14 @@ test('a node on a real folder keeps the outcomes in its file', async () => {
   const dataDir = newFolder();
   const port = await freePort();
   const nodes = [{ nodeId: 1, address: `127.0.0.1:${port}` }];
-  const run = (fee) => Node.run({ nodeId: 1, nodes, dataDir, logger: { log() {} }, stateMachines: () => [new (inMemory(fee))()] });
+  const run = (fee) =>
+    Node.run({
+      nodeId: 1,
+      nodes,
+      dataDir,
+      logger: { log() {} },
+      stateMachines: () => [new (inMemory(fee))()],
+    });
   const path = join(dataDir, 'gaios.outcomes');
   const first = await run(0);
   await first.machine(1).deposit(100);
@@ -151,7 +183,10 @@ test('a node on a real folder keeps the outcomes in its file', async () => {
   await first.close();
   writeFileSync(path, atKill);
   const second = await run(5);
-  const refusal = await second.machine(1).balance().catch((error) => error);
+  const refusal = await second
+    .machine(1)
+    .balance()
+    .catch((error) => error);
   await second.close();
   expect(refusal.message).toMatch(/another outcome than before the restart/);
 });

@@ -48,7 +48,9 @@ describe('replicas that all differ', () => {
 });
 
 test('two replicas that differ refuse calls until the third is back, and decides', async () => {
-  const { cluster, answers, fork, deploy } = await start((nodeId) => (nodeId === 2 ? feeOfNode(2) : StrictWallet));
+  const { cluster, answers, fork, deploy } = await start((nodeId) =>
+    nodeId === 2 ? feeOfNode(2) : StrictWallet,
+  );
   await cluster.stop(3);
   await fork();
   expect([await answers(1), await answers(2)]).toEqual([REFUSED, REFUSED]);

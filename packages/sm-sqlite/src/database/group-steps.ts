@@ -149,6 +149,8 @@ export class GroupSteps {
       const check = (summary: Summary): void => {
         const found = rows?.check(summary, index);
         if (found === undefined) return;
+        // Only Gaios 0.11.0 can have run this statement on the rows of a checkpoint, and the log goes on from its result.
+        if (place === 'copy' && found.createdIn === EARLIER) writes.roundIntegers();
         if (place === 'copy') this.#rowSteps.set(`${index}/${found.createdIn}`, found);
         else if (found.createdIn === EARLIER) writes.abort(rowStepError(found, facts));
       };
@@ -159,7 +161,6 @@ export class GroupSteps {
         writes.step(
           (database) => steps.run(database, this.#steps[index]!, index, { isStrict: false, features }, check),
           'migration',
-          this.#versions[index] === 1,
         );
         if (isAtEntry && index === to - 1) steps.checkKeys(writes);
       } catch (error) {

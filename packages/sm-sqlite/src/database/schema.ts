@@ -110,7 +110,7 @@ export const migrate = (
         writes.step(
           (database) => steps.run(database, migration, index, { isStrict, features: rules.features }),
           'migration',
-          true,
+          !isStrict,
         );
         if (isStrict && index === known - 1) steps.checkKeys(writes);
       } catch (error) {

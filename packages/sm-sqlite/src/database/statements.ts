@@ -141,6 +141,11 @@ export class OpenDatabase implements OwnDatabase {
     return this.#needs.has('savepoint');
   }
 
+  /** As `rounds`, for the rest of the present step. */
+  roundIntegers(): void {
+    this.#rounds = true;
+  }
+
   /**
    * Runs one operation or one step of the schema. Resets `changes()` and the last rowid first, since a replica may have
    * restarted after the previous operation.

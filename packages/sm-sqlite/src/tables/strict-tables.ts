@@ -60,7 +60,13 @@ export class StrictTables implements Omit<UserState, keyof ClassState> {
     this.parts = parts;
   }
 
-  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void, writes?: WriteHash): Transaction {
+  begin(
+    isTrial: boolean,
+    revision: number,
+    handler: number,
+    hint?: (value: unknown) => void,
+    writes?: WriteHash,
+  ): Transaction {
     const { shared } = this.parts;
     const user = shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);

@@ -33,7 +33,9 @@ export class OutcomeCheck {
     const { instanceId } = outcome;
     const earlier = this.#outcomes.size === 0 ? undefined : this.#outcomes.get(entryKeyOf(outcome));
     if (earlier !== undefined && earlier.hash !== outcome.hash)
-      throw new GaiosError('REPLICA_DIFFERS', changedPast(name, instanceId), { facts: { groupIdx, smId, instanceId } });
+      throw new GaiosError('REPLICA_DIFFERS', changedPast(name, instanceId), {
+        facts: { groupIdx, smId, instanceId },
+      });
     if (earlier !== undefined || instanceId <= replayTo || isForked()) return;
     this.#recordedUpTo = Math.max(this.#recordedUpTo, instanceId);
     file.add(groupIdx, smId, outcome);
@@ -54,7 +56,8 @@ export class OutcomeCheck {
     if (this.#earlier !== undefined) return this.#earlier;
     const { file, groupIdx, smId } = this.#parts;
     this.#earlier = file.take(groupIdx, smId);
-    for (const { instanceId } of this.#earlier.values()) this.#recordedUpTo = Math.max(this.#recordedUpTo, instanceId);
+    for (const { instanceId } of this.#earlier.values())
+      this.#recordedUpTo = Math.max(this.#recordedUpTo, instanceId);
     return this.#earlier;
   }
 }

@@ -73,8 +73,15 @@ export class OutcomeFile {
     const { buffer, byteOffset, length } = this.#port.read();
     const file = Buffer.from(buffer, byteOffset, length);
     const numberAt = (at: number): number => file.readUIntLE(at + AT.number, 6);
-    const newestFirst = Array.from({ length: Math.floor(length / RECORD_BYTES) }, (_, index) => index * RECORD_BYTES)
-      .filter((at) => file.readUInt32LE(at) === zlib.crc32(file.subarray(at + AT.groupIdx, at + RECORD_BYTES), this.#seed))
+    const newestFirst = Array.from(
+      { length: Math.floor(length / RECORD_BYTES) },
+      (_, index) => index * RECORD_BYTES,
+    )
+      .filter(
+        (at) =>
+          file.readUInt32LE(at) ===
+          zlib.crc32(file.subarray(at + AT.groupIdx, at + RECORD_BYTES), this.#seed),
+      )
       .toSorted((a, b) => numberAt(b) - numberAt(a));
     this.#next = newestFirst[0] === undefined ? 0 : numberAt(newestFirst[0]) + 1;
     const earlier = new Map<string, Map<string, EntryOutcome>>();
@@ -83,7 +90,11 @@ export class OutcomeFile {
       const machine = keyOf(file.readUInt32LE(at + AT.groupIdx), file.readUInt32LE(at + AT.smId));
       const instanceId = file.readUIntLE(at + AT.instanceId, 6);
       if (instanceId <= (dropped.get(machine) ?? 0)) continue;
-      const outcome = { instanceId, nonce: file.readInt32LE(at + AT.nonce), hash: file.readInt32LE(at + AT.hash) };
+      const outcome = {
+        instanceId,
+        nonce: file.readInt32LE(at + AT.nonce),
+        hash: file.readInt32LE(at + AT.hash),
+      };
       if (outcome.hash === DROP) dropped.set(machine, instanceId);
       else earlier.set(machine, (earlier.get(machine) ?? new Map()).set(entryKeyOf(outcome), outcome));
     }
