@@ -1,29 +1,41 @@
 /** A client of the store. It runs the command in its arguments, and prints the answer as JSON. */
 
 import { CallError, connect } from '@gaios/client';
+import { changesOf, rename, shardOf } from './calls.ts';
 import { encode } from './v2/operations.ts';
-import { SHARD } from './v2/server.ts';
+
+const USAGE = `commands:
+  get KEY
+  put KEY VALUE [VERSION]
+  append KEY VALUE [VERSION]
+  delete KEY [VERSION]
+  rename KEY NEW_KEY
+  watch BUCKET/PREFIX [AFTER]`;
 
 const [command = '', key, ...rest] = process.argv.slice(2);
-const append = command === 'append';
-const hasValue = append || command === 'put';
+const hasValue = ['put', 'append', 'rename'].includes(command);
 const value = hasValue ? rest.shift() : undefined;
-const [version] = rest;
-const isValid = hasValue ? value !== undefined : ['get', 'delete'].includes(command);
-if (!isValid || key === undefined || !/^\d{1,15}$/.test(version ?? '0')) {
-  console.error(
-    'commands: put KEY VALUE [VERSION], append KEY VALUE [VERSION], delete KEY [VERSION], get KEY',
-  );
+const isValid = hasValue ? value !== undefined : ['get', 'delete', 'watch'].includes(command);
+if (!isValid || key === undefined || !/^\d{1,15}$/.test(rest[0] ?? '0')) {
+  console.error(USAGE);
   process.exit(2);
 }
-const write = { key, value, append, ifVersion: version === undefined ? undefined : Number(version) };
+const number = rest[0] === undefined ? undefined : Number(rest[0]);
+const append = command === 'append';
+const print = (answer: unknown): void => console.log(JSON.stringify(answer));
 
-const client = await connect((process.env['GAIOS_CLIENTS'] ?? '127.0.0.1:7301').split(','));
-const shard = client.stateMachine(SHARD, { key });
-const call =
-  command === 'get' ? shard.read(key) : shard.propose(encode(write), { minVersion: append ? 2 : 1 });
+const addresses = (process.env['GAIOS_CLIENTS'] ?? '127.0.0.1:7301').split(',');
+const client = await connect(addresses, { token: process.env['GAIOS_TOKEN'] });
+const shard = shardOf(client, key);
 try {
-  console.log(JSON.stringify(await call));
+  if (command === 'get') print(await shard.read(key));
+  else if (command === 'rename') print(await rename(client, key, value as string));
+  else if (command === 'watch')
+    for await (const change of changesOf(client, key, { after: number })) print(change);
+  else
+    print(
+      await shard.propose(encode({ key, value, append, ifVersion: number }), { minVersion: append ? 2 : 1 }),
+    );
 } catch (error) {
   if (!(error instanceof CallError)) throw error;
   console.error(`${error.code}: ${error.message}`);

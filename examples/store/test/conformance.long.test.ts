@@ -10,6 +10,7 @@ import { simulate } from '@gaios/testkit/sim';
 import { ClassicLevel } from 'classic-level';
 import { FolderStateMachine, OPEN_GROUP, CLOSE_GROUP } from 'gaios/engine';
 import { encode } from '../src/operations.ts';
+import { slotOf } from '../src/rows.ts';
 import { Shard } from '../src/store.ts';
 
 class Tally extends FolderStateMachine<ClassicLevel, number> {
@@ -47,17 +48,24 @@ const root = mkdtempSync(join(tmpdir(), 'gaios-test-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 const folder = () => ({ directory: mkdtempSync(join(root, 'store-')) });
 
+/** The suite runs group 0, which takes only the keys of its slots. */
+const bucket = Array.from('abcdefghijklmnopqrstuvwxyz').find((each) => slotOf(each) % Shard.groups === 0);
+const [a, b, c] = ['a', 'b', 'c'].map((name) => `${bucket}/${name}`);
+
 const operations = [
-  encode({ key: 'a', value: '1' }),
-  encode({ key: 'a', value: '2', ifVersion: 0 }),
-  encode({ key: 'b', value: 'ü', ifVersion: 0 }),
+  encode({ key: a, value: '1' }),
+  encode({ key: a, value: '2', ifVersion: 0 }),
+  encode({ key: b, value: 'ü', ifVersion: 0 }),
   encode({ key: 'x'.repeat(5_000) }),
-  encode({ key: 'a', value: '3' }),
+  encode({ key: a, value: '3' }),
   Uint8Array.of(0xff),
-  encode({ key: 'b' }),
-  encode({ key: 'a', value: '4' }),
+  encode({ key: b }),
+  encode({ key: a, value: '4' }),
+  encode({ key: a, renameTo: c }),
+  encode({ key: c, value: '4', arrival: { from: a, version: 4 } }),
+  encode({ key: a, finish: { version: 4, hasArrived: true } }),
 ];
-const queries = ['a', 'b', ''];
+const queries = [a, b, c, { kind: 'changes', bucket, after: 0 }];
 
 stateMachineConformance('lmdb', { describe, it }, { make: () => new Shard(folder()), operations, queries });
 stateMachineConformance(

@@ -12,8 +12,8 @@ import { promisify } from 'node:util';
 import { afterAll, expect, test } from '@jest/globals';
 import { connect, type CallError } from '@gaios/client';
 import { freePorts } from '../../../test/support/ports.ts';
+import { SHARD } from '../src/calls.ts';
 import { encode } from '../src/v2/operations.ts';
-import { SHARD } from '../src/v2/server.ts';
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const [GAIOS, CLIENT] = ['../../../packages/cli/dist/main.js', '../dist/client.js'].map(pathOf);
@@ -25,10 +25,12 @@ const [peers, admins, ports] = [0, 3, 6].map((first) =>
 );
 const { PATH, NODE_COMPILE_CACHE } = process.env;
 const env = { PATH, NODE_COMPILE_CACHE, GAIOS_SECRET_FILE: join(root, 'secret') };
+const [token, tokenFile] = [randomBytes(16).toString('hex'), join(root, 'token')];
+writeFileSync(tokenFile, token, { mode: 0o600 });
 writeFileSync(env.GAIOS_SECRET_FILE, randomBytes(16).toString('hex'), { mode: 0o600 });
 
 const run = async (...args: string[]) => {
-  const all = { ...env, GAIOS_ADMIN: admins.join(), GAIOS_CLIENTS: ports.join() };
+  const all = { ...env, GAIOS_ADMIN: admins.join(), GAIOS_CLIENTS: ports.join(), GAIOS_TOKEN: token };
   return (await promisify(execFile)(process.execPath, args, { env: all, timeout: 120_000 })).stdout;
 };
 
@@ -38,6 +40,7 @@ const serve = (nodeId: number, module: string) => {
     nodes: peers.map((address, at) => `${at + 1}=${address}`).join(),
     'data-dir': join(root, `${nodeId}`),
     'admin-address': admins[nodeId - 1],
+    'clients-token-file': tokenFile,
     'clients-address': ports[nodeId - 1],
   };
   const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, `${value}`]);
@@ -70,10 +73,10 @@ const ready = () =>
 test('the replicas stay equal, and no append is lost or taken for a put', async () => {
   for (const nodeId of [1, 2, 3]) nodes.set(nodeId, serve(nodeId, OLD));
   await ready();
-  const client = await connect(ports, { timeoutMs: 120_000 });
+  const client = await connect(ports, { token, timeoutMs: 120_000 });
   await expect(client.stateMachine(SHARD, { key: 'a' }).propose(Uint8Array.of(0xff))).rejects.toMatchObject({
     code: 'INVALID_ARGUMENT',
-    message: expect.stringContaining('it is no Write'),
+    message: expect.stringContaining('it is no Operation'),
   });
 
   // Each writer appends to a key of its own. It also sends the new field to another key without naming the version.

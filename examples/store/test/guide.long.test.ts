@@ -1,4 +1,4 @@
-/** Runs the classes of docs/state-machines.md: in the testkit, and on a thread that ends while LMDB is open. */
+/** Runs the classes of the manual: in the testkit, and on a thread that ends while LMDB is open. */
 
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -78,4 +78,50 @@ test('the machine of the guide counts words on a thread, also after that thread 
     timeout: 100_000,
   });
   expect(stdout).toBe('1 invalid\n2\nUNAVAILABLE\n2 3\n');
+}, 120_000);
+
+test('the class of "Growing a service" takes over the rows of its first version, and moves them', async () => {
+  // Only the published package has the entry `gaios/sqlite`.
+  const sqlite = new URL('../../../packages/sm-sqlite/dist/index.js', import.meta.url).href;
+  const page = readFileSync(new URL('../../../docs/growing.md', import.meta.url), 'utf8');
+  const main = `
+    import { TestCluster } from '${testkit('cluster.js').href}';
+    import { slotOfKey } from 'gaios/engine';
+    import { SqliteStateMachine } from '${sqlite}';
+    import { Words } from './growing.mjs';
+    class First extends SqliteStateMachine {
+      static groups = 4;
+      smId = 1;
+      migrations = ['CREATE TABLE words (word TEXT PRIMARY KEY, count INTEGER NOT NULL) STRICT'];
+      apply(db, value) {
+        db.run('INSERT INTO words (word, count) VALUES (?, 1) ON CONFLICT DO UPDATE SET count = count + 1', Buffer.from(value).toString());
+      }
+    }
+    let Class = First;
+    const made = [];
+    const stateMachines = (groupIdx, nodeId) => (made.push(new Class({ directory: 'growing-' + groupIdx })), made.slice(-1));
+    const cluster = await TestCluster.start({ voters: 1, groupCount: 5, stateMachines });
+    const words = [''];
+    for (let at = 0; words.length < 600; at++) if (slotOfKey('ü' + at, 4) === slotOfKey('', 4)) words.push('ü' + at);
+    const all = (call) => cluster.complete(Promise.all(words.map((key) => call(cluster.node(1).stateMachine(1, { key }), key))));
+    const count = () => all((handle, word) => handle.propose(Buffer.from(word)));
+    await count();
+    await cluster.stop(1);
+    for (const machine of made.splice(0)) machine.close();
+    Class = Words;
+    await cluster.restart(1);
+    await cluster.advance(10_000);
+    await cluster.complete(cluster.node(1).moveSlot(1, slotOfKey('', 4), 4));
+    console.log(new Set(await count()), new Set(await all((handle, word) => handle.read(word))));
+    await cluster.close();`;
+  writeFileSync(
+    join(folder, 'growing.mjs'),
+    /```js\n(\/\/ words.mjs\n[^]*?)```/.exec(page)![1].replace('gaios/sqlite', sqlite),
+  );
+  writeFileSync(join(folder, 'grow.mjs'), main);
+  const { stdout } = await promisify(execFile)(process.execPath, ['grow.mjs'], {
+    cwd: folder,
+    timeout: 100_000,
+  });
+  expect(stdout).toBe('Set(1) { 2 } Set(1) { 2 }\n');
 }, 120_000);

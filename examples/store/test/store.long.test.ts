@@ -13,8 +13,8 @@ import { afterAll, expect, test } from '@jest/globals';
 import { connect, type CallError } from '@gaios/client';
 import { freePorts } from '../../../test/support/ports.ts';
 import { share } from '../../../test/support/share.ts';
+import { SHARD } from '../src/calls.ts';
 import { encode } from '../src/operations.ts';
-import { SHARD } from '../src/server.ts';
 import { Shard } from '../src/store.ts';
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -32,10 +32,12 @@ const [peers, admins, ports] = [0, 1, 2].map((kind) =>
 );
 const { PATH, NODE_COMPILE_CACHE } = process.env;
 const env = { PATH, NODE_COMPILE_CACHE, GAIOS_SECRET_FILE: join(root, 'secret') };
+const [token, tokenFile] = [randomBytes(16).toString('hex'), join(root, 'token')];
+writeFileSync(tokenFile, token, { mode: 0o600 });
 writeFileSync(env.GAIOS_SECRET_FILE, randomBytes(16).toString('hex'), { mode: 0o600 });
 
 const run = async (...args: string[]) => {
-  const all = { ...env, GAIOS_ADMIN: admins.join(), GAIOS_CLIENTS: ports.join() };
+  const all = { ...env, GAIOS_ADMIN: admins.join(), GAIOS_CLIENTS: ports.join(), GAIOS_TOKEN: token };
   return (await promisify(execFile)(process.execPath, args, { env: all, timeout: 120_000 })).stdout;
 };
 
@@ -70,6 +72,7 @@ class StoreNode {
       nodes: peers.map((address, at) => `${at + 1}=${address}`).join(),
       'data-dir': join(root, `${this.nodeId}`),
       'admin-address': admins[this.nodeId - 1],
+      'clients-token-file': tokenFile,
       'clients-address': ports[this.nodeId - 1],
       // Old log is deleted at once, so that a replica that moves needs a checkpoint.
       'tuning-hold-log-count': 0,
@@ -130,7 +133,7 @@ test('every write is applied once, while nodes are killed and groups move', asyn
   await insist('rebalance', '--replicas', '3');
 
   // Each key has one writer, and its version counts the writes. So a write that is lost or repeated shows at once.
-  const client = await connect(ports, { timeoutMs: 120_000 });
+  const client = await connect(ports, { token, timeoutMs: 120_000 });
   const write = async (key: string) => {
     const shard = client.stateMachine(SHARD, { key });
     let version = 0;
