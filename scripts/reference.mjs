@@ -39,6 +39,7 @@ const pages = [
   ],
   ['metrics', 'what Prometheus gets', metricsPage(metricRows)],
   ['events', 'what `node.on` reports', eventsPage(declarations)],
+  written('slots', 'the commands, limits and failures of moves'),
   written('limits', 'clients, request ids, the levels of a full disk, sessions and readers'),
   written('admin', 'requests, and the proof for changes'),
   written('commands', 'inputs, outputs and exit codes'),

@@ -30,7 +30,7 @@ export const API_PAGES = [
             ),
           },
           ...words(
-            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey SlotPage SlotPlace SlotLocation',
+            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions SlotReport',
           ),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],
@@ -191,7 +191,7 @@ ${NOTE}`,
         heading: 'Members and groups',
         nodeMembers:
           words(`showMembership planMembership addMember addLearner promote demote removeMember leave changeMember
-          changeAddress changeMembership takeBack changeAllGroups createGroup destroyGroup showGroups locateSlot moveSlot`),
+          changeAddress changeMembership takeBack changeAllGroups createGroup destroyGroup showGroups locateSlot showSlots moveSlot spreadSlots`),
         from: 'gaios',
         names: words('ChangeOptions NewGroup'),
       },

@@ -21,6 +21,7 @@ const headings: Readonly<Record<string, Readonly<Record<string, () => Promise<Re
     member: async () => (await import('./commands/member/member.ts')).registerMember,
     master: async () => (await import('./commands/master.ts')).registerMaster,
     group: async () => (await import('./commands/member/member.ts')).registerGroup,
+    slots: async () => (await import('./commands/slots.ts')).registerSlots,
     autopilot: async () => (await import('./commands/member/autopilot.ts')).registerAutopilot,
     rebalance: async () => (await import('./commands/rebalance.ts')).registerRebalance,
     drain: async () => (await import('./commands/rebalance.ts')).registerDrain,

@@ -4,8 +4,10 @@ import type { Manifest } from '@gaios/checkpoint';
 import { decodeDirectory, type DirectoryState } from '@gaios/config-sm';
 import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
+import { decodeSlots, type SlotTable } from '@gaios/engine/internal';
 import { decodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
+import { SLOTS_SM_ID } from '@gaios/sm-base/internal';
 
 export interface OldGroup {
   readonly manifest: Manifest;
@@ -43,6 +45,9 @@ export const directoryOf = ({ state }: OldGroup): DirectoryState['entries'] => {
   const directory = state.machines.find(({ smId }) => smId === DIRECTORY_SM_ID);
   return directory === undefined ? new Map() : decodeDirectory(directory.state).entries;
 };
+
+export const slotsOf = ({ state }: OldGroup): SlotTable =>
+  decodeSlots(state.machines.find(({ smId }) => smId === SLOTS_SM_ID)?.state);
 
 /** The groups that exist according to group 0, except those that are not bootstrapped, which have nothing to back up. */
 export const groupsNamedBy = (zero: OldGroup): number[] => {

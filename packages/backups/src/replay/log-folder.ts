@@ -74,6 +74,11 @@ export class LogFolder implements LogSource {
     throw new GaiosError('UNKNOWN_GROUP', detail, { facts: { groupIdx } });
   }
 
+  /** Whether slots may have moved. A folder without group 0 cannot rule that out. */
+  async hasMovedSlots(): Promise<boolean> {
+    return !this.#groups.has(0) || (await this.#readDirectory()).hasMovedSlots;
+  }
+
   async lacking(): Promise<number[]> {
     const zero = this.#groups.get(0);
     const named = zero === undefined ? [0] : (await this.#readDirectory()).groups(zero.initialGroups ?? 1);

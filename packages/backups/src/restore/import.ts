@@ -18,10 +18,17 @@ import {
   nodeFiles as files,
   privateFiles,
 } from '@gaios/checkpoint';
-import { copyIdFor, withCopyId, type Purpose } from '@gaios/engine/internal';
+import {
+  copyIdFor,
+  slotConflicts,
+  withCopyId,
+  type Purpose,
+  type SlotConflict,
+} from '@gaios/engine/internal';
 import { manifestCodec } from '@gaios/proto';
 import type { OnBytes } from '../backups/back-up.ts';
 import type { ListedGroup } from '../backups/contents.ts';
+import { slotsOf } from '../backups/old-group.ts';
 import { fillTarget } from '../backups/target.ts';
 import { findCheckpoints, type Found, type FoundCheckpoint } from '../replay/find.ts';
 import { readGroup, verifiedPieces, type Progress } from '../replay/read.ts';
@@ -59,6 +66,8 @@ export interface Imported {
     readonly instanceId: number;
   }[];
   readonly lacks: readonly ListedGroup[];
+  /** Absent unless the groups are from different moments, and that has left slots with two owners or none. */
+  readonly slotConflicts?: readonly SlotConflict[];
   /** Set if the cluster is a copy. */
   readonly copyId: number | undefined;
 }
@@ -123,6 +132,7 @@ const build = async (
   for (const { nodeId } of built) {
     await fillFolder(folderIn(part, nodeId), nodeId, found, groups, { ...options, onBytes, copyId });
   }
+  const conflicts = slotConflicts(new Map(old.map((group) => [group.manifest.groupIdx, slotsOf(group)])));
   return {
     nodes: built.map(({ nodeId, storageId }) => ({ nodeId, folder: folderIn(out, nodeId), storageId })),
     groups: groups.map(({ groupIdx, instanceId, concluded }) => ({
@@ -131,6 +141,7 @@ const build = async (
       instanceId,
     })),
     lacks,
+    ...(conflicts.length > 0 && { slotConflicts: conflicts }),
     copyId,
   };
 };

@@ -23,7 +23,7 @@ import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { MasterStateMachine, VERSIONS_SM_ID, withoutSteps } from '@gaios/engine/internal';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import type { DestroyedGroup, ListedGroup } from '../backups/contents.ts';
-import { directoryOf, type OldGroup } from '../backups/old-group.ts';
+import { directoryOf, slotsOf, type OldGroup } from '../backups/old-group.ts';
 
 export interface NewGroup {
   readonly groupIdx: number;
@@ -59,7 +59,8 @@ export const newIncarnations = (given: readonly OldGroup[], options: NewIncarnat
   const { lacking } = options;
   const old = lacking.includes(0) ? [emptyGroup0(), ...given] : given;
   const concluded = new Map(old.map((group) => [group.manifest.groupIdx, concludedIn(group, options)]));
-  const directory = newDirectory(directoryOf(old[0]!), concluded, options);
+  const withSlots = old.flatMap((group) => (slotsOf(group).size > 0 ? group.manifest.groupIdx : []));
+  const directory = newDirectory(directoryOf(old[0]!), concluded, withSlots, options);
   return old.map(({ manifest, state }) => {
     const { groupIdx, instanceId, checksum } = manifest;
     const own = concluded.get(groupIdx)!;
@@ -143,6 +144,7 @@ const encoded = (entries: DirectoryState['entries']): Uint8Array =>
 const newDirectory = (
   entries: DirectoryState['entries'],
   concluded: ReadonlyMap<number, ConcludedConfiguration>,
+  withSlots: readonly number[],
   { members, drawGid, listed, lacking, destroyed = [] }: NewIncarnationOptions,
 ): Uint8Array => {
   const kinds = new Map(listed.map(({ groupIdx, kind }) => [groupIdx, kind]));
@@ -150,7 +152,7 @@ const newDirectory = (
     [...concluded.values()].some(({ configuration }) => (configuration.life ?? 0) > 0) ||
     lacking.some((groupIdx) => (kinds.get(groupIdx) ?? '') !== '');
   // Without a directory, the nodes bootstrap the lacking groups from their options.
-  if (entries.size === 0 && !wereCreated && !lacking.includes(0) && destroyed.length === 0)
+  if (entries.size + withSlots.length === 0 && !wereCreated && !lacking.includes(0) && destroyed.length === 0)
     return encoded(entries);
   const renewed = new Map(entries);
   for (const { groupIdx, life } of destroyed) {
@@ -173,6 +175,10 @@ const newDirectory = (
     const initial = { gid: drawGid(), version: 0, members: toTarget(members) };
     renewed.set(groupIdx, { groupIdx, life: life + 1, state: 'live', kind, ...initial });
   }
+  // Group 0 may be older than the others, and a group that begins empty may have had slots.
+  for (const [groupIdx, entry] of renewed)
+    if (groupIdx !== 0 && (withSlots.includes(groupIdx) || entries.get(groupIdx)?.hasSlots === true))
+      renewed.set(groupIdx, { ...entry, hasSlots: true });
   return encoded(new Map([...renewed].toSorted(([a], [b]) => a - b)));
 };
 

@@ -12,6 +12,7 @@ import { purposeOption, requirePurpose, tellOfCopy, type PurposeFlags } from '..
 import { applyRepair, type Applied } from '../repair/apply.ts';
 import { planJson, planText } from '../repair/describe.ts';
 import { onlinePlanText, onlineResultText } from '../repair/describe-online.ts';
+import { conflictsIn, conflictsWarning } from '../log/slots.ts';
 import { withSurvivors } from '../repair/survey.ts';
 import { table } from '../table.ts';
 
@@ -71,7 +72,10 @@ export const registerRepair: Register = (parent, io) => {
           if (!flags.json) io.err(`node ${nodeId}: ${what === 'begins' ? 'writing' : 'done'}\n`);
         },
       });
-      io.out(flags.json ? jsonLine({ hash: flags.planHash, applied }) : appliedText(applied));
+      const conflicts = await conflictsIn(folders, io.signal);
+      const slots = conflicts.length > 0 && { slotConflicts: conflicts };
+      io.out(flags.json ? jsonLine({ hash: flags.planHash, applied, ...slots }) : appliedText(applied));
+      io.err(conflictsWarning(conflicts));
       tellOfCopy(applied.find(({ copyId }) => copyId !== undefined)?.copyId, flags, io);
     });
   withExamples(

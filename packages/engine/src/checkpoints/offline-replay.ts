@@ -141,6 +141,10 @@ export class OfflineDirectory {
     return entries.filter(({ state }) => state === 'live').map(({ groupIdx }) => groupIdx);
   }
 
+  get hasMovedSlots(): boolean {
+    return this.#directory.entries.some(({ hasSlots }) => hasSlots);
+  }
+
   lifeOf(groupIdx: number): number {
     return this.#directory.get(groupIdx)?.life ?? 0;
   }

@@ -100,6 +100,11 @@ export class DirectoryManager {
     this.#reports = new DirectoryReports(context, this.reconciler, () => this.calls.checkAll());
   }
 
+  /** Keeps a group from being destroyed, since slots are about to move from or to it. */
+  keep(...parameters: Parameters<DirectoryCalls['keep']>): Promise<void> {
+    return this.calls.keep(...parameters);
+  }
+
   entryOf(groupIdx: number): GroupEntry | undefined {
     return this.machine.get(groupIdx);
   }

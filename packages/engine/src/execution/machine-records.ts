@@ -14,6 +14,8 @@ export interface MachineRecord {
    * or a checkpoint contained them all. Undefined: the machine never had an operation.
    */
   lastOperation: number | undefined;
+  /** How many operations this process has executed or replayed. */
+  operationCount: number;
   /** Undefined: this process has not called the machine yet. */
   feeder: Feeder | undefined;
 }
@@ -28,7 +30,7 @@ export class MachineRecords {
     if (record === undefined)
       this.#records.set(
         smId,
-        (record = { smId, containsUpTo: 0, lastOperation: undefined, feeder: undefined }),
+        (record = { smId, containsUpTo: 0, lastOperation: undefined, operationCount: 0, feeder: undefined }),
       );
     this.#latest = record;
     return record;
@@ -36,6 +38,7 @@ export class MachineRecords {
 
   noteOperation(smId: number, instanceId: number): void {
     const record = this.of(smId);
+    record.operationCount++;
     record.lastOperation = Math.max(instanceId, record.lastOperation ?? 0);
   }
 

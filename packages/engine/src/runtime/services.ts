@@ -19,7 +19,7 @@ export interface ServicesContext<G extends ServedGroup = ServedGroup> extends No
   readonly groups: { readonly all: readonly G[]; at(groupIdx: number): G | undefined };
   readonly directory: Pick<
     DirectoryManager,
-    'entryOf' | 'exists' | 'awaitsBootstrap' | 'absence' | 'startGroups' | 'show'
+    'entryOf' | 'exists' | 'awaitsBootstrap' | 'absence' | 'startGroups' | 'show' | 'keep'
   >;
   /** A machine has a new version from this instance on, so its group needs a checkpoint. */
   readonly upgraded: (groupIdx: number, instanceId: number) => void;

@@ -1,11 +1,18 @@
 /**
- * Where the slots of a group's machines stand. It is a function of the log alone, and never of a machine's results, which a
- * replica may lack. A step replaces one row if that still has the revision which its driver has read. What the steps mean
- * is the driver's business (services, `slot-moves.ts`).
+ * Where the slots of a group's machines stand (docs/internals/slots.md). It is a function of the log alone, and never of a
+ * machine's results, which a replica may lack. A step replaces one row if that still has the revision which its driver has
+ * read. What the steps mean is the driver's business (services, `slot-driver.ts`).
  */
 
 import type { ProposalRequest } from '@gaios/core';
-import { GaiosError, NO_BYTES, parseJson, type SlotPlace, type StateMachine } from '@gaios/sm-base';
+import {
+  GaiosError,
+  NO_BYTES,
+  parseJson,
+  type ErrorCode,
+  type SlotPlace,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { SLOTS_PER_GROUP, SLOTS_SM_ID } from '@gaios/sm-base/internal';
 import { keyGroupsOf } from '../api/machine-results.ts';
 
@@ -17,12 +24,16 @@ export interface SlotRow {
   readonly revision: number;
   /** The agreed time of the last step. */
   readonly atMs: number;
+  /** The group in which the slot began. It lets a tool compare tables without the machine's class. */
+  readonly firstGroup?: number | undefined;
   /** During a move: how long the slot may be frozen, and the machine's version. */
   readonly pauseMs?: number | undefined;
   readonly version?: number | undefined;
   /** For `arriving`: the cursor of the last page, and whether that was the last of all. */
   readonly after?: string | undefined;
   readonly isCopied?: boolean | undefined;
+  /** For `owned`: why the last move was given up before its time was over. */
+  readonly failure?: { readonly code: ErrorCode; readonly message: string } | undefined;
 }
 
 export interface SlotStep {

@@ -25,7 +25,16 @@ export interface ClusterHealth {
 /** The parts of a status that the verdict depends on. The console gathers no more than these. */
 export type JudgedGroup = Pick<
   GroupStatus,
-  'groupIdx' | 'state' | 'reason' | 'leader' | 'members' | 'quorumWaitsFor' | 'forks' | 'stall' | 'machines'
+  | 'groupIdx'
+  | 'state'
+  | 'reason'
+  | 'leader'
+  | 'members'
+  | 'quorumWaitsFor'
+  | 'forks'
+  | 'stall'
+  | 'machines'
+  | 'slotProblems'
 >;
 
 export interface JudgedNode extends Pick<
@@ -83,6 +92,7 @@ export const problemsOf = (nodes: readonly (JudgedNode | Error)[]): string[] => 
 export const problemsBesideReplication = (answers: readonly JudgedNode[]): string[] => [
   ...distinct(answers.flatMap(shortOfRoom)).map((nodeId) => `the disk of node ${nodeId} is nearly full`),
   ...stoppedMessages(answers),
+  ...slotProblems(answers),
   ...archiveProblems(answers),
   ...encryptionProblems(answers),
 ];
@@ -154,6 +164,11 @@ const remarksOfGroups = ({ nodeId, groups }: NodeStatus): string[] => [
       ? `group ${groupIdx} was not compared with the other replicas at its last checkpoint: run \`gaios checkpoint create\``
       : [],
   ),
+  ...groups.flatMap(({ groupIdx, leader, movingSlots = [] }) =>
+    leader === nodeId && movingSlots.length > 0
+      ? `group ${groupIdx} is moving slot ${ranges(distinct(movingSlots.map(({ slot }) => slot)))}`
+      : [],
+  ),
   ...groups.flatMap(({ groupIdx, membershipSteps }) =>
     membershipSteps.map((step) => `group ${groupIdx}: ${step}`),
   ),
@@ -177,6 +192,16 @@ const lostQuorums = (answers: readonly JudgedNode[]): Fault[] => {
 };
 
 /** These messages wait until an operator decides about them. */
+/** Many slots may be stuck for one reason. */
+const slotProblems = (answers: readonly JudgedNode[]): string[] =>
+  answers
+    .flatMap(({ groups }) => groups)
+    .flatMap(({ groupIdx, slotProblems: [first, ...others] = [] }) =>
+      first === undefined
+        ? []
+        : `in group ${groupIdx}, ${first}${others.length > 0 ? ` (and ${others.length} more)` : ''}`,
+    );
+
 const stoppedMessages = (answers: readonly JudgedNode[]): string[] => {
   const some = answers.flatMap(({ groups }) =>
     groups.filter(({ machines = [] }) => machines.some((each) => each.stoppedChannels !== undefined)),

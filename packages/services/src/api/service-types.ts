@@ -44,6 +44,17 @@ export interface MachinesStatus {
    * node. Absent if there are none.
    */
   readonly versions?: readonly { readonly smId: number; readonly inForce: number; readonly own: number }[];
+  /** The slots that are being copied from or to the group, or deleted from it. Absent if there are none. */
+  readonly movingSlots?: readonly {
+    readonly smId: number;
+    readonly slot: number;
+    readonly state: 'leaving' | 'arriving' | 'dropping';
+  }[];
+  /**
+   * Only on the leader: the steps of moves that keep failing, and in group 0 the slots that have two owners or none. Absent
+   * if there are none.
+   */
+  readonly slotProblems?: readonly string[];
 }
 
 export interface GroupStatus extends EngineGroupStatus, MachinesStatus {}

@@ -1,8 +1,15 @@
 /** Reads what the URL of an HTTP request names: `/machines/<smName or smId>/<name>[/live]?<parameters>`. */
 
-import { groupOfKey, type MachineRequest, type MachineTarget, type Reply } from '@gaios/machine/caller';
+import {
+  groupOfKey,
+  slotOfKey,
+  type MachineRequest,
+  type MachineTarget,
+  type Reply,
+} from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
 import { GaiosError, printable, RESERVED_SM_ID } from '@gaios/sm-base';
+import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
 import { GROUP_COUNT_MAX } from '@gaios/engine/internal';
 import type { Backend } from './backend.ts';
 import { ATTEMPT_MS_MAX } from './limits.ts';
@@ -15,6 +22,8 @@ export interface HttpTarget {
   /** The view is watched. */
   readonly isLive: boolean;
   readonly key: string | undefined;
+  /** Only for a machine on bytes that is spread over groups. */
+  readonly slot: number | undefined;
   /** The member is to derive the key. Until it has, `machine` is that of group 0. */
   readonly isKeyless: boolean;
   /** 0 without a key. */
@@ -34,6 +43,7 @@ const PARAMETERS = [
   'groupIdx',
   'key',
   'groups',
+  'slot',
   'timeoutMs',
   'argument',
   'after',
@@ -56,7 +66,7 @@ export const tokenInQuery = (url: string): string | undefined =>
 export const targetOf = async (
   url: string,
   defaultTimeoutMs: number,
-  backend: Pick<Backend, 'staticGroups' | 'derivesKeys'>,
+  backend: Pick<Backend, 'staticGroups' | 'derivesKeys' | 'hasSlots'>,
   list: MachineList,
 ): Promise<HttpTarget> => {
   const [, smId, name, live, search] =
@@ -77,6 +87,7 @@ export const targetOf = async (
     );
   const { groupIdx, key, groups: count, timeoutMs, argument, after, minVersion } = Object.fromEntries(query);
   const hasKey = key !== undefined;
+  const slotText = query.get('slot') ?? undefined;
   const limitMs =
     timeoutMs === undefined ? defaultTimeoutMs : integer('timeoutMs', timeoutMs, 1, ATTEMPT_MS_MAX);
   const named = hasKey ? undefined : integer('groupIdx', groupIdx ?? '0', 0, 65_535);
@@ -84,7 +95,8 @@ export const targetOf = async (
     ? await list.smIdOf(smId, named, limitMs)
     : integer('smId', smId, 1, RESERVED_SM_ID - 1);
   const declared = backend.staticGroups.get(id);
-  const isKeyless = declared !== undefined && name !== undefined && (key ?? groupIdx) === undefined;
+  const isKeyless =
+    declared !== undefined && name !== undefined && (key ?? groupIdx ?? slotText) === undefined;
   if (isKeyless && (name === 'watch' || !backend.derivesKeys(id)))
     throw invalid(`machine ${smId} is spread over ${declared} groups, so a call needs the parameter key`);
   const groups =
@@ -93,11 +105,18 @@ export const targetOf = async (
       : integer('groups', count, 1, GROUP_COUNT_MAX);
   if (hasKey !== groups > 0 || (hasKey && groupIdx !== undefined))
     throw invalid('pass either groupIdx, or key and groups');
-  const group = named ?? groupOfKey(key as string, groups);
+  const hasSlots = declared !== undefined && backend.hasSlots(id);
+  if (slotText !== undefined && (!hasSlots || (key ?? groupIdx) !== undefined))
+    throw invalid('slot takes the place of key and groupIdx, for a StateMachine with `static groups`');
+  const namedSlot =
+    slotText === undefined ? undefined : integer('slot', slotText, 0, declared! * SLOTS_PER_GROUP - 1);
+  const group =
+    namedSlot === undefined ? (named ?? groupOfKey(key as string, groups)) : namedSlot % declared!;
   return {
     machine: { smId: id, groupIdx: group },
     name: name === undefined ? undefined : decoded('name', name),
     key,
+    slot: hasSlots && hasKey ? slotOfKey(key, groups) : namedSlot,
     isKeyless,
     isLive: live !== undefined,
     groups,

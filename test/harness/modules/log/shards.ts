@@ -1,98 +1,56 @@
-/** A set of records on each base class. It is a module for the option `threads`, too. */
+/** A user's module whose keys can move: a list of numbers for each key. A page has one key. */
 
-import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import { json } from 'node:stream/consumers';
-import { SqliteStateMachine } from '@gaios/sm-sqlite';
-import { FolderStateMachine, SnapshotStateMachine } from 'gaios';
+import {
+  slotOfKey,
+  SnapshotStateMachine,
+  type ExecuteContext,
+  type SlotPage,
+  type Snapshot,
+} from 'gaios/engine';
 
-/** Without a record, each execution takes another one. `tell` only returns it. */
-const apply = (value: Uint8Array, add: (record: string) => unknown, remove: (record: string) => unknown) => {
-  const [verb, record = randomUUID()] = Buffer.from(value).toString().split(' ');
-  if (verb === 'remove') remove(record);
-  else if (verb !== 'tell') add(record);
-  return record;
-};
+const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
+const decode = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString());
 
-const applyTo = (records: Set<string>, value: Uint8Array) =>
-  apply(value, records.add.bind(records), records.delete.bind(records));
+export class Shards extends SnapshotStateMachine<number> {
+  static readonly groups = 2;
+  readonly smId = 1;
+  lists = new Map<string, number[]>();
 
-export class WithoutHash extends SnapshotStateMachine {
-  smId = 1;
-  records = new Set<string>();
-
-  execute(value) {
-    return applyTo(this.records, value);
+  keysOf(slot: number | undefined): string[] {
+    return [...this.lists.keys()].filter((key) => slotOfKey(key, Shards.groups) === slot).toSorted();
   }
-  query() {
-    return [...this.records];
-  }
-  beginSnapshot() {
-    return { bytes: Readable.from([Buffer.from(JSON.stringify(this.query()))]), abort() {} };
-  }
-  async loadSnapshot(_groupIdx, bytes) {
-    this.records = new Set((await json(bytes)) as string[]);
-  }
-}
 
-export class InMemory extends WithoutHash {
-  smId = 2;
+  /** A value is `[key, ...numbers]` as JSON, and so is a page. */
+  execute(value: Uint8Array, { slot, move }: ExecuteContext): number {
+    if (move === 'drop')
+      return this.keysOf(slot).filter((key, at) => at < 8 && this.lists.delete(key)).length;
+    const [key, ...numbers] = decode(value) as [string, ...number[]];
+    const list = [...(this.lists.get(key) ?? []), ...numbers];
+    this.lists.set(key, list);
+    return list.length;
+  }
 
-  stateHash() {
-    return Buffer.from(this.query().join());
+  /** Without a key, all lists of the group. */
+  override query(key?: string): unknown {
+    return key === undefined ? Object.fromEntries(this.lists) : [...(this.lists.get(key) ?? [])];
   }
-}
 
-export class InRows extends SqliteStateMachine {
-  smId = 3;
-  migrations = ['CREATE TABLE records (record TEXT PRIMARY KEY) STRICT'];
+  override exportSlot(slot: number, after: string | undefined): SlotPage | undefined {
+    const last = this.keysOf(slot).find((key) => after === undefined || key > after);
+    return last === undefined ? undefined : { bytes: encode([last, ...this.lists.get(last)!]), last };
+  }
 
-  apply(database, value) {
-    return apply(
-      value,
-      (record) => database.run('INSERT OR IGNORE INTO records VALUES (?)', record),
-      (record) => database.run('DELETE FROM records WHERE record = ?', record),
-    );
+  override beginSnapshot(): Snapshot {
+    const bytes = encode([...this.lists].toSorted(([a], [b]) => (a < b ? -1 : 1)));
+    const pieces = async function* (): AsyncGenerator<Uint8Array> {
+      yield await Promise.resolve(bytes);
+    };
+    return { bytes: pieces(), abort: () => {} };
   }
-  query(_query, { groupIdx }) {
-    const rows = this.read(groupIdx, (database) => database.all('SELECT record FROM records ORDER BY 1'));
-    return rows.map(({ record }) => record);
-  }
-}
 
-export class InHashedRows extends InRows {
-  smId = 4;
-
-  stateHash(groupIdx) {
-    return Buffer.from(this.query(undefined, { groupIdx }).join());
-  }
-}
-
-export class InFolder extends FolderStateMachine {
-  smId = 5;
-
-  openStore(folder) {
-    const file = join(folder, 'records');
-    const { position, records = [] } = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
-    return { file, position, records: new Set(records) };
-  }
-  closeStore() {}
-  readPosition({ position }) {
-    return position;
-  }
-  applyBatch(store, operations, position) {
-    const results = operations.map(({ value }) => applyTo(store.records, value));
-    writeFileSync(`${store.file}.new`, JSON.stringify({ position, records: [...store.records] }));
-    renameSync(`${store.file}.new`, store.file);
-    store.position = position;
-    return results;
-  }
-  query() {
-    return [...this.store.records];
-  }
-  stateHash() {
-    return Buffer.from(this.query().join());
+  override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const pieces: Uint8Array[] = [];
+    for await (const piece of bytes) pieces.push(piece);
+    this.lists = new Map(decode(Buffer.concat(pieces)) as [string, number[]][]);
   }
 }

@@ -23,6 +23,7 @@ import { usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { member, repeated } from '../../parse.ts';
 import { purposeOption, tellOfCopy, type PurposeFlags } from '../../purpose.ts';
+import { conflictsWarning } from '../../log/slots.ts';
 import { withPoint, type PointFlags } from '../../restore/point-flags.ts';
 import { restoreToPoint } from '../../restore/point-in-time.ts';
 import { table, timeText } from '../../table.ts';
@@ -128,6 +129,7 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
   if (!json && untilMs !== undefined && flags.log === undefined)
     io.out(`Restored up to ${timeText(untilMs)}.\n\n`);
   io.out(json ? jsonLine({ ...imported, points, untilMs }) : importedText(imported, nodes, points));
+  io.err(conflictsWarning(imported.slotConflicts ?? []));
   tellOfCopy(imported.copyId, flags, io);
 };
 

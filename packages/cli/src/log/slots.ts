@@ -1,0 +1,51 @@
+/** Compares the tables of slots in repaired folders, since a repair may take one group of a move further back than the other. */
+
+import {
+  CONFLICT_ADVICE,
+  conflictLines,
+  OfflineState,
+  slotConflicts,
+  type SlotConflict,
+  type SlotTable,
+} from '@gaios/engine/internal';
+import { withLogFolder } from './folder.ts';
+
+/**
+ * Empty if the folders lack a group, or its log cannot be read, since they then prove nothing. That is no failure of the
+ * repair, and the running cluster compares the tables, too.
+ */
+export const conflictsIn = async (
+  folders: readonly string[],
+  signal: AbortSignal,
+): Promise<SlotConflict[]> => {
+  const tables = new Map<number, SlotTable>();
+  const reached = new Map<number, number>();
+  const named = new Set<number>();
+  for (const path of folders)
+    await withLogFolder(path, signal, async (folder) => {
+      if (!(await folder.hasMovedSlots())) return;
+      for (const groupIdx of [...folder.groupIdxs, ...(await folder.lacking())]) named.add(groupIdx);
+      for (const log of folder.groupIdxs.map((groupIdx) => folder.group(groupIdx))) {
+        const { groupIdx, meta } = log;
+        if (meta.chosenUpTo <= (reached.get(groupIdx) ?? -1)) continue;
+        const state = new OfflineState(groupIdx, log.life);
+        const base = await log.restore(state, meta.chosenUpTo);
+        for await (const { instanceId, value } of log.records(
+          (base?.manifest.instanceId ?? 0) + 1,
+          meta.chosenUpTo,
+        ))
+          state.open(instanceId, value);
+        tables.set(groupIdx, state.slots);
+        reached.set(groupIdx, meta.chosenUpTo);
+      }
+    }).catch(() => signal.throwIfAborted());
+  return [...named].every((groupIdx) => tables.has(groupIdx)) ? slotConflicts(tables) : [];
+};
+
+/** Empty without conflicts. */
+export const conflictsWarning = (conflicts: readonly SlotConflict[]): string =>
+  conflicts.length === 0
+    ? ''
+    : `${conflictLines(conflicts)
+        .map((line) => `warning: ${line}\n`)
+        .join('')}Start the nodes, but let no callers in yet. ${CONFLICT_ADVICE}.\n`;
