@@ -12,6 +12,7 @@ import { compareCluster } from './cluster/compare.ts';
 import { runCluster } from './cluster/run.ts';
 import { runElections } from './failover/elections.ts';
 import { runFailover } from './failover/gaps.ts';
+import { runGrowth } from './growth/run.ts';
 import { openBuilds, type Build } from './harness/builds.ts';
 import { Comparisons, ratioLinesOf } from './harness/comparisons.ts';
 import { parsePlan, usage, type Plan, type Suite } from './harness/plan.ts';
@@ -172,6 +173,7 @@ const main = async (): Promise<number> => {
   if (process.argv[2] === 'capacity') return runCapacity(process.argv.slice(3)).then(() => 0);
   if (process.argv[2] === 'overload') return runOverload(process.argv.slice(3));
   if (process.argv[2] === 'failover') return runFailover(process.argv.slice(3)).then(() => 0);
+  if (process.argv[2] === 'growth') return runGrowth(process.argv.slice(3));
   if (process.argv[2] === 'elections') return runElections(process.argv.slice(3));
   const plan = planOrUsage();
   if (plan === undefined) return 2;

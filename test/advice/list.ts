@@ -92,7 +92,10 @@ export const ADVICE = {
   'trial silent': { file: 'services/src/machines/trials/trial-requests.ts', says: 'has ended for good' },
 
   // Backups
-  'slot in conflict': { file: 'engine/src/slots/slot-owners.ts', says: 'After a repair or a partial restore' },
+  'slot in conflict': {
+    file: 'engine/src/slots/slot-owners.ts',
+    says: 'After a repair or a partial restore',
+  },
   'checkpoint ahead': { file: 'backups/src/backups/old-group.ts', says: 'make a new one' },
   'checkpoints do not fit': { file: 'backups/src/backups/back-up.ts', says: 'make new checkpoints' },
 } satisfies Record<string, Advice>;

@@ -126,6 +126,8 @@ pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
   The tables of docs/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
 pnpm bench overload [--quick] [--only ROW] [--work 0.5] [--burst 20] [--calm 10] [--dir FOLDER]
   Three times the capacity for --burst seconds, and then half of it. Each call takes --work ms of CPU time.
+pnpm bench growth [--rows 1000000] [--groups 16] [--callers 50] [--concurrency 4] [--seconds 10] [--dir FOLDER]
+  A service on SQLite grows from 4 groups under load. Also the cost of slots for one call.
 pnpm bench failover [--timeouts 1000,250] [--rounds 5] [--etcd PROGRAM] [--dir FOLDER]
   How long a client waits when the leader stops, is killed or freezes, at each election timeout.
 pnpm bench elections [--timeouts 200,300] [--minutes 10] [--rate 300] [--records 100000] [--dir FOLDER]
