@@ -28,7 +28,7 @@ export interface ClusterOptions {
   /** The address of the RESP ports. All other ports stay on loopback. */
   readonly bind: string;
   readonly passwordFile?: string;
-  /** If set, a shared secret is created at the first start. */
+  /** Without it, the console and the `gaios` command get a port that is free. */
   readonly controlPort?: number;
   /** Each node gets its own folder in this one. */
   readonly dataDir: string;
@@ -76,7 +76,7 @@ export const cluster = async (options: ClusterOptions): Promise<number> => {
   try {
     const serving = await untilServing(options, children, stop.signal);
     if (serving) {
-      say(howToTalk(options, children[0]?.consoleUrl));
+      say(howToTalk(options, children[0]?.consoleUrl ?? ''));
       for (const child of children) child.announceEnd(stop.signal);
       await Promise.race([ended, aborted(stop.signal)]);
     }
@@ -92,7 +92,7 @@ const secretFileOf = ({ dataDir }: ClusterOptions): string => join(dataDir, 'sec
 /** Creates the secret that the nodes share. Everybody who can read the file can change the cluster. */
 const ensureSecret = (options: ClusterOptions): void => {
   const file = secretFileOf(options);
-  if (options.controlPort === undefined || existsSync(file)) return;
+  if (existsSync(file)) return;
   mkdirSync(options.dataDir, { recursive: true });
   writeFileSync(file, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600 });
 };
@@ -158,6 +158,7 @@ class Child {
       'resp-port': options.respPort + nodeId - 1,
       'admin-port': options.adminPort + nodeId - 1,
       'data-dir': folderOf(options, nodeId),
+      'secret-file': secretFileOf(options),
       groups: options.groups,
       machine: options.machine,
       'timeout-ms': options.timeoutMs,
@@ -166,10 +167,8 @@ class Child {
     const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
     if (options.passwordFile !== undefined) args.push('--password-file', options.passwordFile);
     if (options.leaseReads) args.push('--lease-reads');
-    if (options.controlPort !== undefined) {
-      const control = ['--control-port', String(options.controlPort + nodeId - 1)];
-      args.push(...control, '--secret-file', secretFileOf(options));
-    } else args.push('--console-port', String(consolePort));
+    if (options.controlPort === undefined) args.push('--console-port', String(consolePort));
+    else args.push('--control-port', String(options.controlPort + nodeId - 1));
     // The IPC channel carries no messages. It closes when this process dies, even by SIGKILL, and then the node stops,
     // too.
     this.process = spawn(process.execPath, [main, 'serve', ...args], {
@@ -256,8 +255,8 @@ const stopAll = async (children: readonly Child[]): Promise<void> => {
   clearTimeout(timer);
 };
 
-const howToTalk = (options: ClusterOptions, consoleUrl = ''): string => {
-  const { respPort, adminPort, controlPort, dataDir, groups } = options;
+const howToTalk = (options: ClusterOptions, consoleUrl: string): string => {
+  const { respPort, adminPort, dataDir, groups } = options;
   const ports = (first: number): string => NODE_IDS.map((nodeId) => first + nodeId - 1).join(', ');
   return [
     '',
@@ -265,9 +264,8 @@ const howToTalk = (options: ClusterOptions, consoleUrl = ''): string => {
     `  ${consoleUrl.padEnd(38)}the console, for a browser`,
     `  redis-cli -p ${respPort}                     RESP on ${options.bind}, ports ${ports(respPort)}; any node accepts any command`,
     `  curl http://${HOST}:${adminPort}/status      admin ports ${ports(adminPort)}: /status, /healthz, /metrics`,
-    ...(controlPort === undefined
-      ? []
-      : [`  gaios status --admin ${HOST}:${controlPort} --secret-file ${secretFileOf(options)}`]),
+    `  gaios status --admin ${new URL(consoleUrl).host} --secret-file ${secretFileOf(options)}`,
+    '                                        in a clone, gaios is: node packages/cli/dist/main.js',
     '  Ctrl-C stops all three; the next start continues with the same data.',
     '',
   ].join('\n');

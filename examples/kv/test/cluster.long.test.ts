@@ -7,6 +7,7 @@ import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
+import { gaios } from '@gaios/test-harness/command';
 import { freePorts } from '../../../test/support/ports.ts';
 import { until } from './support/cluster.ts';
 import { MAIN } from './support/main.ts';
@@ -73,6 +74,8 @@ test(
     expect(first.stdout).toContain(`redis-cli -p ${firstPort}`);
     const [, consoleUrl = ''] = /^ {2}(\S+) +the console/m.exec(first.stdout) ?? [];
     expect(await (await fetch(consoleUrl)).text()).toContain('<title>Gaios</title>');
+    const [, credentials] = /^ {2}gaios status (.*)/m.exec(first.stdout);
+    expect(await gaios(['checkpoint', 'create', 0, ...credentials.split(' ')])).toMatchObject({ code: 0 });
     expect(await ask(1, 'INCR starts')).toBe(':1');
     expect(await ask(3, 'INCR starts')).toBe(':2');
     expect(await stop(first, 'SIGINT')).toEqual({ code: 0, signal: null });
@@ -111,7 +114,7 @@ test(
 );
 
 test(
-  'with --control-port, it creates a secret and opens the admin ports',
+  'it creates a secret, and opens the admin ports that --control-port names',
   async () => {
     program = { main: MAIN };
     const started = await start('--control-port', String(firstPort + 9));

@@ -10,7 +10,7 @@ export const ChangesNeed = createContext<Credential>('option');
 const NEEDS: Readonly<Record<Credential, string>> = {
   secret: 'Add --secret-file with the secret of the nodes, or set GAIOS_SECRET_FILE.',
   certificate: 'Add --tls-ca, and --tls-cert and --tls-key with an admin certificate.',
-  option: 'Run it as the user of the nodes, on their computer.',
+  option: 'To change something or to see values, first restart the nodes with the option secret.',
 };
 
 export const Command = ({ purpose, command, alsoAsks }: Remedy): VNode => {

@@ -84,18 +84,30 @@ const stallOn = (nodeIds) =>
     .propose(0, Uint8Array.from(nodeIds), 1)
     .catch(() => {});
 
-for (const secret of [true, false])
-  needs('chromium')(
-    `a healthy cluster ${secret ? 'with' : 'without'} a secret, at the master and at a follower`,
-    async () => {
-      await start(picky, { secret });
-      for (const choose of [masterOf, () => followers()[1]]) {
-        const before = masterOf();
-        await expectAllRun(await openConsole(live.adminOf(choose())), [TRANSFER, CHECKPOINT]);
-        await until('the new master is known', () => ![0, before].includes(masterOf()));
-      }
-    },
-  );
+needs('chromium')('a healthy cluster, at the master and at a follower', async () => {
+  await start(picky);
+  for (const choose of [masterOf, () => followers()[1]]) {
+    const before = masterOf();
+    await expectAllRun(await openConsole(live.adminOf(choose())), [TRANSFER, CHECKPOINT]);
+    await until('the new master is known', () => ![0, before].includes(masterOf()));
+  }
+});
+
+needs('chromium')(
+  'a node without a secret says that a change needs one, and runs it once it has one',
+  async () => {
+    let secret;
+    await start((nodeId) => ({ ...picky(nodeId), secret }), { ids: [1], secret: false });
+    const [refused] = await runAll(await openConsole(live.adminOf(1)), [CHECKPOINT]);
+    expect(refused).toMatchObject({
+      code: 2,
+      offer: expect.stringContaining('restart the nodes with the option secret'),
+    });
+    secret = SECRET;
+    await live.restart(1);
+    await expectAllRun(await openConsole(live.adminOf(1)), [CHECKPOINT]);
+  },
+);
 
 needs('chromium')('a node is down', async () => {
   await start(picky);

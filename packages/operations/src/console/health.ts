@@ -243,7 +243,10 @@ const stepsOfStall = (
   extent: StallStatus['extent'],
   cause: StallCause | undefined,
 ): Pick<Finding, 'remedy' | 'steps'> => {
-  const steps = extent === 'some' ? 'docs/recovery.md, "A node refuses new code"' : 'docs/recovery.md, "A group is stalled"';
+  const steps =
+    extent === 'some'
+      ? 'docs/recovery.md, "A node refuses new code"'
+      : 'docs/recovery.md, "A group is stalled"';
   const at = cause?.instanceId ?? 0;
   const command = `gaios log dump --group ${groupIdx} --from ${at} --to ${at}`;
   return { steps, ...(at > 0 && { remedy: { purpose: 'See the entry', command } }) };
