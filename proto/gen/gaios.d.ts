@@ -1649,6 +1649,9 @@ export namespace gaios {
             /** Heartbeat failedTrials. */
             failedTrials: number;
 
+            /** Heartbeat sqliteVersion. */
+            sqliteVersion: number;
+
             /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @param message Heartbeat message or plain object to encode
@@ -1708,6 +1711,9 @@ export namespace gaios {
 
                 /** Heartbeat failedTrials */
                 failedTrials?: number;
+
+                /** Heartbeat sqliteVersion */
+                sqliteVersion?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

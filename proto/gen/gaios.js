@@ -4110,6 +4110,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [firstHashes] Heartbeat firstHashes
              * @property {number} [wireVersion] Heartbeat wireVersion
              * @property {number} [failedTrials] Heartbeat failedTrials
+             * @property {number} [sqliteVersion] Heartbeat sqliteVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -4240,6 +4241,14 @@ export const gaios = $root.gaios = (() => {
             Heartbeat.prototype.failedTrials = 0;
 
             /**
+             * Heartbeat sqliteVersion.
+             * @member {number} sqliteVersion
+             * @memberof gaios.v1.Heartbeat
+             * @instance
+             */
+            Heartbeat.prototype.sqliteVersion = 0;
+
+            /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Heartbeat
@@ -4279,6 +4288,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.wireVersion);
                 if (message.failedTrials != null && $Object.hasOwnProperty.call(message, "failedTrials") && message.failedTrials !== 0)
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.failedTrials);
+                if (message.sqliteVersion != null && $Object.hasOwnProperty.call(message, "sqliteVersion") && message.sqliteVersion !== 0)
+                    writer.uint32(/* id 14, wireType 0 =*/112).uint32(message.sqliteVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4439,6 +4450,15 @@ export const gaios = $root.gaios = (() => {
                                 message.failedTrials = value;
                             else
                                 delete message.failedTrials;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.sqliteVersion = value;
+                            else
+                                delete message.sqliteVersion;
                             continue;
                         }
                     }

@@ -107,6 +107,7 @@ const pairSpecs: Specs<PairMessageMap> = {
     slowHashes: { decode: (smIds) => (smIds.length === 0 ? undefined : smIds) },
     firstHashes: counterIfAny,
     failedTrials: counterIfAny,
+    sqliteVersion: counterIfAny,
     wireVersion: counterIfAny,
   },
   HeartbeatAnswer: { boot, seq: counter, epoch: counterOrNone, durationMs: duration },

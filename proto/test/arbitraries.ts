@@ -166,6 +166,7 @@ const byPairKind: { readonly [K in PairMessageKind]: Arbitrary<PairMessageMap[K]
     slowHashes: fc.array(boot, { minLength: 1, maxLength: 3 }),
     firstHashes: boot,
     failedTrials: boot,
+    sqliteVersion: boot,
     wireVersion: boot,
   }),
   HeartbeatAnswer: record({

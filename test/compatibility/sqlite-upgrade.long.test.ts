@@ -82,7 +82,12 @@ needs('other-node')(
     await expectAllWrites();
     expect(cluster.errors).toEqual([]);
 
-    await withBills((bills) => bills.add(TEXT));
+    // Whichever node takes the call, only the majority's result is acknowledged.
+    const end = await withBills((bills) => bills.add(TEXT)).then(
+      ({ due }) => due,
+      ({ code }) => code,
+    );
+    expect(['2024-02-29', 'NOT_CONFIRMED']).toContain(end);
     const named = `different versions of SQLite, ${from.sqliteVersion} and ${to.sqliteVersion}`;
     await until('the fork is explained', () => cluster.errors.some((line) => line.includes(named)), {
       limitMs: 120_000,

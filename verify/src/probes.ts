@@ -25,6 +25,7 @@ import { strictReplicaProbes } from './strict/replica-probes.ts';
 import { sqliteProbes } from './strict/sqlite-probes.ts';
 import { threadProbes } from './trouble/thread-probes.ts';
 import { integerProbes } from './versions/integer-probes.ts';
+import { mixedProbes } from './versions/mixed-probes.ts';
 import { valueTypeProbes } from './versions/value-type-probes.ts';
 
 export const probes = {
@@ -54,6 +55,7 @@ export const probes = {
   ...loadProbes,
   ...valueTypeProbes,
   ...integerProbes,
+  ...mixedProbes,
 } as const;
 
 export type ProbeName = keyof typeof probes;

@@ -17,8 +17,17 @@ class Till extends StrictMachine {
   });
   refuse = this.command(() => reject('TIMEOUT'));
   fail = this.command(() => JSON.parse('{'));
+  none = this.view((): number => {
+    // oxlint-disable-next-line typescript/only-throw-error
+    throw reject('NONE', 7);
+  });
   lookalike = this.view(() => ({ code: 'EUR', details: 1 }));
   cents = this.view(() => (this.state.cents > 9 ? reject('FULL') : this.state.cents));
+}
+
+class Tills extends Till {
+  static readonly smId = 3;
+  static readonly groups = 1;
 }
 
 class Show extends StrictMachine {
@@ -64,3 +73,34 @@ test.each(['client', 'node'])('on a %s', async (place) => {
   expect(() => throwing(caller)).toThrow('takes a handle');
   await cluster.close();
 });
+
+test.each(['client', 'node'])(
+  'an ordinary handle of a %s throws only what the handler has thrown',
+  async (place) => {
+    const cluster = await TestCluster.start({ stateMachines: () => [new Till(), new Tills()], clients: {} });
+    const caller = place === 'node' ? cluster.node(2) : await cluster.connect();
+    const till = caller.machine(1);
+    const thrownBy = (call) =>
+      cluster.complete(
+        call.then(
+          () => 'it resolves',
+          (error) => error,
+        ),
+      );
+
+    // The second call is answered from the table of keys.
+    for (const _ of [1, 2]) {
+      const thrown = await thrownBy(till.add(-5, { idempotencyKey: 'once' }));
+      expect(thrown).toBeInstanceOf(RejectionError);
+      expect(thrown).toMatchObject({ code: 'NOT_ENOUGH', details: { missing: 5 } });
+    }
+    for (const call of [till.none(), till.live('none').next()])
+      expect(await thrownBy(call)).toMatchObject({ name: 'RejectionError', code: 'NONE', details: 7 });
+    expect(await cluster.complete(till.refuse())).toEqual(reject('TIMEOUT'));
+    expect(await cluster.complete(caller.allGroups(3).add(-1))).toMatchObject([
+      { error: { code: 'COMMAND_FAILED', outcome: 'not-executed', facts: { rejection: 'NOT_ENOUGH' } } },
+    ]);
+    expect(await cluster.complete(till.cents())).toBe(0);
+    await cluster.close();
+  },
+);

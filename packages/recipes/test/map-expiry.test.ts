@@ -116,6 +116,48 @@ test('the first use needs only a quorum, and a node whose clock is ahead hides n
   expect(await run(new ReplicatedMap(node).get('a'))).toMatchObject({ value: 1 });
 });
 
+test.each([1, 3])(
+  'a date that an agreed time ahead would end early is refused (%d voters)',
+  async (voters) => {
+    const { cluster, run, failureOf } = await begin({ voters });
+    const restartAll = async (wallOffsetMs: number) => {
+      for (const nodeId of cluster.nodeIds) await cluster.stop(nodeId);
+      const views = cluster.nodeIds.map(() => cluster.clock.view({ wallOffsetMs }));
+      const view = jest.spyOn(cluster.clock, 'view');
+      for (const each of views) view.mockReturnValueOnce(each);
+      await run(Promise.all(cluster.nodeIds.map((nodeId) => cluster.boot(nodeId))));
+      await cluster.waitForLeaders();
+      for (const node of cluster.nodes) await run(new ReplicatedMap(node).set('plain', 1));
+      await cluster.advance(1_000);
+      return cluster.nodes.map((node) => new ReplicatedMap(node));
+    };
+    const inMinutes = (minutes: number) => ({ expiresAt: cluster.clock.wallMs() + minutes * MINUTE_MS });
+    const refused = { code: 'CLOCK_AHEAD', outcome: 'not-executed', retryable: true };
+    await restartAll(2 * MINUTE_MS);
+    const maps = await restartAll(0);
+    for (const map of maps) {
+      for (const call of [
+        map.increment('hits', inMinutes(1)),
+        map.set('a', 1, inMinutes(5)),
+        map.setExpiry('plain', inMinutes(1)),
+      ])
+        expect(await failureOf(call)).toMatchObject(refused);
+      await run(map.set('long', 1, inMinutes(60)));
+      await run(map.set('counted', 1, { ttlMs: 1 }));
+      await run(map.set('gone', 1, { expiresAt: new Date(0) }));
+      expect((await run(map.range('l'))).entries).toHaveLength(1);
+      expect(await failureOf(map.increment('hits', inMinutes(1)))).toMatchObject(refused);
+    }
+    // The lead shrinks by only a tenth of the time, also while the log is idle.
+    await cluster.advance(3 * MINUTE_MS);
+    for (const map of maps)
+      expect(await failureOf(map.increment('hits', inMinutes(1)))).toMatchObject(refused);
+    await cluster.advance(20 * MINUTE_MS);
+    for (const [at, map] of maps.entries())
+      expect(await run(map.increment('hits', inMinutes(1)))).toMatchObject({ count: at + 1 });
+  },
+);
+
 test('a view reads the clock only if it meets a date, and then once', async () => {
   const machine = new MapMachine();
   const { run, map, soon } = await begin({ stateMachines: () => [machine] });

@@ -9,7 +9,7 @@ import type { LoadRelease, Release, ReleasedClass } from '@gaios/machine/interna
 import { GaiosError, printable } from '@gaios/sm-base';
 import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
 import { classesOf } from './classes.ts';
-import { noticingReads } from './file-reads.ts';
+import { noticingReads, type ReadObserver } from './file-reads.ts';
 import { notesOf } from './notes.ts';
 import { inScope, ownScope, type Scope } from './globals/own-global.ts';
 import { unpackRelease, type UnpackedRelease } from './pack.ts';
@@ -31,6 +31,8 @@ interface Findings {
   readonly exports: unknown;
   /** The warnings about the release. The list may grow while the release runs. */
   readonly warnings: readonly string[];
+  /** What to say about the first file whose contents the release has read. The list is empty until then. */
+  readonly reads: readonly string[];
   /** Global variables that the user's code names, but that the release's own global object lacks after its top level. */
   readonly missingGlobals: readonly string[];
   /** The file, and if possible the line, of the export with this name. */
@@ -105,9 +107,13 @@ const load = (unpacked: UnpackedRelease, given: Locate, modules: ReleaseModules)
     return printable(line === undefined ? file : `${file}:${line}`);
   };
   const warnings = x_warnings.map((each) => printable(each));
+  const reads: string[] = [];
   let evaluated: Evaluated;
   try {
-    evaluated = evaluate(unpacked, filename, modules, (text) => warnings.push(text));
+    evaluated = evaluate(unpacked, filename, modules, {
+      warn: (text) => warnings.push(text),
+      gotContents: (text) => reads.push(text),
+    });
   } catch (cause) {
     const why = cause instanceof Error ? ownFrames(cause) : printable(String(cause));
     const message = [`${placeOf()} throws when it is loaded: ${why}`, ...warnings].join('\n');
@@ -116,7 +122,7 @@ const load = (unpacked: UnpackedRelease, given: Locate, modules: ReleaseModules)
   const { exports, scope } = evaluated;
   const missingGlobals = x_globals.filter((name) => scope !== undefined && !(name in scope.global));
   const classes = classesOf(exports, { recipes: modules['gaios/recipes'], placeOf });
-  findings.set(classes, { exports, warnings, missingGlobals, placeOf });
+  findings.set(classes, { exports, warnings, reads, missingGlobals, placeOf });
   for (const each of classes.values()) locators.set(each, locate);
   return classes;
 };
@@ -139,7 +145,7 @@ const evaluate = (
   unpacked: UnpackedRelease,
   filename: string,
   modules: ReleaseModules,
-  warn: (text: string) => void,
+  observer: ReadObserver,
 ): Evaluated => {
   const { level, sharesGlobal } = unpacked;
   // A hashbang is valid only on the first line.
@@ -149,7 +155,7 @@ const evaluate = (
     get: (real, key): unknown => (key === 'env' ? env : Reflect.get(real, key)),
   });
   const builtIn = NodeModule.createRequire(process.execPath);
-  const fs = noticingReads(builtIn('node:fs') as object, warn);
+  const fs = noticingReads(builtIn('node:fs') as object, observer);
   const require = (name: string): unknown => {
     if (Object.hasOwn(modules, name)) return modules[name as keyof ReleaseModules];
     if (name === 'process' || name === 'node:process') return ownProcess;

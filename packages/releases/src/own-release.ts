@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { buildRelease, isSource, type BuildOptions } from './build.ts';
-import { changedBuiltIns } from './globals/built-ins.ts';
+import { changedBuiltIns, watchBuiltIns } from './globals/built-ins.ts';
 import { MOVE } from './classes.ts';
 import { exportsOf, HOOKS } from './exports.ts';
 import { findingsOf } from './loader.ts';
@@ -30,7 +30,8 @@ export const ownRelease = async (
 
 /**
  * Builds a release with the global object that the module needs in this process. It also returns code that cannot be
- * loaded.
+ * loaded. A release that was built before may be in a log, so only a module is refused for what it reads or changes.
+ * Rejects with INVALID_RELEASE or RELEASE_DAMAGED.
  */
 export const buildOwnRelease = async (
   module: URL | string,
@@ -38,22 +39,36 @@ export const buildOwnRelease = async (
   options?: BuildOptions,
 ): Promise<Uint8Array> => {
   const bytes = await buildRelease(module, options);
-  const failure = isSource(String(module)) ? failureOf(() => opened(bytes, load)) : undefined;
-  if (failure === undefined) return bytes;
-  const shared = withSharedGlobal(bytes, failure);
-  return failureOf(() => opened(shared, load)) === undefined ? shared : bytes;
+  if (!isSource(String(module))) return bytes;
+  const changedBy = watchBuiltIns();
+  const reads: string[] = [];
+  const failure = failureOf(() => opened(bytes, load), reads);
+  const shared = failure === undefined ? undefined : withSharedGlobal(bytes, failure);
+  const isShared = shared !== undefined && failureOf(() => opened(shared, load), reads) === undefined;
+  const { code, map } = unpackRelease(bytes);
+  const changed = changedBy(code);
+  const refusal =
+    changed === undefined
+      ? reads[0]
+      : `${printable(notesOf(map).file ?? 'the release')}: ${aboutBuiltIns(changed)}`;
+  if (refusal !== undefined) throw new GaiosError('INVALID_RELEASE', refusal);
+  return isShared ? shared : bytes;
 };
+
+const aboutBuiltIns = (changed: string): string =>
+  `your code or a library changes ${changed}. All releases in a process share the built-ins, so adding or removing such a change can alter what old commands do. Call a function of your own instead`;
 
 const opened = (bytes: Uint8Array, load: LoadRelease): LabelledRelease => {
   const { hash, label } = describeRelease(bytes);
   return { ...load(bytes, hash), ...(label !== undefined && { label }) };
 };
 
-/** Why the release cannot be loaded or constructed, or which variables of the process it would miss. No constructor opens its folder. */
-const failureOf = (open: () => Release): string | undefined => {
+/** Why the release cannot be loaded or constructed, or which variables of the process it would miss. No constructor opens its folder. It adds to `reads`. */
+const failureOf = (open: () => Release, reads: string[]): string | undefined => {
   try {
     const release = open();
     for (const Class of release.classes.values()) Reflect.construct(Class, [{ directory: tmpdir() }]);
+    reads.push(...findingsOf(release).reads);
     const hidden = findingsOf(release).missingGlobals.filter((name) => name in globalThis);
     return hidden.length === 0 ? undefined : `${hidden.join(', ')} would be undefined`;
   } catch (error) {
@@ -94,9 +109,5 @@ export const warningsOf = (release: Release): string[] => {
     ),
   ];
   const changed = changedBuiltIns();
-  if (changed === undefined) return warnings;
-  return [
-    ...warnings,
-    `your code or a library changes ${changed}. All releases in a process share the built-ins, so adding or removing such a change can alter what old commands do. Call a function of your own instead`,
-  ];
+  return changed === undefined ? warnings : [...warnings, aboutBuiltIns(changed)];
 };

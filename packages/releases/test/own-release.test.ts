@@ -33,6 +33,37 @@ describe('a hook', () => {
   });
 });
 
+describe('a module', () => {
+  const { toFixed } = Object.getOwnPropertyDescriptors(Number.prototype);
+  afterEach(() => {
+    Reflect.deleteProperty(BigInt.prototype, 'toJSON');
+    Reflect.deleteProperty(Array.prototype, 'last');
+    Reflect.deleteProperty(Reflect, 'metadata');
+    Reflect.defineProperty(Number.prototype, 'toFixed', toFixed);
+  });
+
+  test.each([
+    ['BigInt.prototype.toJSON ??= () => 1;', 'changes BigInt.prototype.toJSON. '],
+    ['Number.prototype.toFixed = () => 1;', 'changes Number.prototype.toFixed. '],
+    ['Array.prototype.last = () => 1;', 'changes Array.prototype.last. '],
+    [`import { readdirSync } from 'fs';\nreaddirSync('.');`, 'machines.ts:2: the release reads "."'],
+  ])(
+    'is refused, also the second time, but a release that was built before loads: %s',
+    async (head, message) => {
+      const files = { 'machines.ts': machine(head) };
+      const refusal = { code: 'INVALID_RELEASE', message: expect.stringContaining(message) };
+      for (const _ of [1, 2]) await expect(open(files)).rejects.toMatchObject(refusal);
+      expect(probe(await ownRelease(await build(files), nodeLoader()))).toBe(0);
+    },
+  );
+
+  test('may have a polyfill', async () => {
+    const head = `Reflect.metadata = () => 1;
+      Object.defineProperty(Array.prototype, 'last', { value: () => 1, configurable: true });`;
+    expect(probe(await open({ 'machines.ts': machine(head) }))).toBe(0);
+  });
+});
+
 describe('a warning', () => {
   afterEach(() => {
     Reflect.deleteProperty(BigInt.prototype, 'toJSON');
@@ -46,21 +77,21 @@ describe('a warning', () => {
     );
   });
 
-  test('names a changed built-in, also if the process has imported the module before', async () => {
-    const files = { 'machines.ts': machine('BigInt.prototype.toJSON ??= () => 1;') };
-    for (const release of [await open(files), await open(files)])
-      expect(warningsOf(release)).toEqual([expect.stringContaining('changes BigInt.prototype.toJSON. ')]);
+  test('names a built-in that other code of the process has changed', async () => {
+    Reflect.set(BigInt.prototype, 'toJSON', () => 1);
+    const release = await open({ 'machines.ts': machine() });
+    expect(warningsOf(release)).toEqual([expect.stringContaining('changes BigInt.prototype.toJSON. ')]);
   });
 
-  test('names a file that is read', async () => {
-    const release = await open({
-      'machines.ts': machine(`import { readdirSync } from 'fs';\nconst all = readdirSync('.');`, 'all'),
-    });
-    expect(probe(release)).toContain('package.json');
-    expect(warningsOf(release)).toEqual([
-      expect.stringMatching(/^machines\.ts:2: the release reads "\." .*\.sql/),
-    ]);
-  });
+  test.each([`fs.existsSync('.')`, `fs.readdirSync('/proc/')`, `fs.readFileSync('missing')`])(
+    'names a look at the disk that gets no file of the project: %s',
+    async (look) => {
+      const release = await open({
+        'machines.ts': machine(`import fs from 'fs';\ntry { ${look}; } catch {}`),
+      });
+      expect(warningsOf(release)).toEqual([expect.stringMatching(/^machines\.ts:2: the release reads/)]);
+    },
+  );
 
   const withLibrary = (text: string) =>
     open({

@@ -9,7 +9,7 @@ import type {
   ViewContext,
 } from '@gaios/machine/caller';
 import type { MachineEffect, MachineTimer, TimerHandler } from '@gaios/machine/caller';
-import { noteQuery } from '@gaios/machine/internal';
+import { asOldEntry, noteQuery } from '@gaios/machine/internal';
 import { GaiosError, type ExecuteContext, type QueryContext, type Slices } from '@gaios/sm-base';
 
 import { adaptCheckpoint } from './checkpoints/adapt.ts';
@@ -140,7 +140,9 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
     return this.#with(database, () => {
       const store = new EntryStore(database, value);
       store.createTables();
-      const reply = this.#replica.execute(store, value, nowMs, instanceId, batchIndex, clusterVersion);
+      const execute = (): unknown =>
+        this.#replica.execute(store, value, nowMs, instanceId, batchIndex, clusterVersion);
+      const reply = clusterVersion === 1 ? asOldEntry(execute) : execute();
       store.end();
       return reply;
     });

@@ -6,6 +6,7 @@ import * as orm from 'drizzle-orm';
 import { drizzle as ownDriver } from 'drizzle-orm/better-sqlite3';
 import { alias, blob, integer, real, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { drizzle, migrationsOf } from '../src/drizzle.ts';
+import { isPlainBuilder } from '../src/drizzle/plain-builders.ts';
 import { Bench } from './support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
@@ -348,7 +349,7 @@ const preparing = () => {
     current = undefined;
     return result;
   };
-  return { db, call };
+  return { db, call, log };
 };
 
 test('a prepared query gives what its function gives when it is called with the values', () => {
@@ -429,6 +430,60 @@ test('a function that would not do what it says when it is prepared is refused',
   expect(call(() => errorOf(() => rename.run({ name: 'a' }, 2))).message).toContain('default or rest');
   const tag = db.prepare((tags) => set({ tags }));
   expect(call(() => errorOf(() => tag.run(sql`json_array()`))).message).toContain('is SQL');
+});
+
+const priceOf = (name) => (name === 'gold' ? 9 : 1);
+
+test('a function that tests an argument takes the branch of each call, except in an old entry', () => {
+  const { db, call, log } = preparing();
+  const all = [
+    (name) =>
+      db
+        .insert(items)
+        .values({ name, price: name === 'gold' ? 9 : 1 })
+        .returning(),
+    (name) =>
+      db
+        .insert(items)
+        .values({ name, price: priceOf(name) })
+        .returning(),
+  ].map((build) => db.prepare(build));
+  const byIdOrName = db.prepare((id) =>
+    db.query.depots.findFirst({ where: eq(typeof id === 'string' ? depots.name : depots.id, id) }),
+  );
+  const prices = () => all.flatMap((each) => ['gold', 'tin'].map((name) => each.get(name).price));
+  expect(call(prices)).toEqual([9, 1, 9, 1]);
+  expect(call(() => [byIdOrName.get('Oslo').id, byIdOrName.get(3).name])).toEqual([2, 'Lima']);
+
+  const encoded = log.encoded.bind(log);
+  log.encoded = (entries) => {
+    const [values, contexts] = encoded(entries);
+    return [values, contexts.map((each) => ({ ...each, clusterVersion: 1 }))];
+  };
+  expect(call(prices)).toEqual([1, 1, 1, 1]);
+});
+
+test.each([
+  [true, '(id) => this.db.select().from(notes).where(eq2(notes.id, id)) // why?'],
+  [
+    true,
+    '({ id, n }) => { return db.update(t).set({ n: sql`${t.n} + ${n} > 1`, for: "a?" }).where(eq(t.id, id)); }',
+  ],
+  [
+    true,
+    '(id) => db.query.t.findFirst({ where: /* @__PURE__ */ __name((t, { eq }) => eq(t.id, id), "where") })',
+  ],
+  [true, '(row) => db.insert(t).values([{ ...row, n: 0 }])'],
+  [false, '(id) => db.select().from(t).where(eq(t.id, sql`${id === 1 ? 0 : id}`))'],
+  [false, '(id) => db.select().from(t).where(eq(columnFor(id), id))'],
+  [false, '(id) => db.select().from(t).where(this.where(id))'],
+  [false, '(id) => db.select().from(t).where(mine`${id}`)'],
+  [false, '(id) => db.select().from(tables.get(id)).where(eq(t.id, id))'],
+  [false, '(id) => db.select().from(tables[typeof id]).where(eq(t.id, id))'],
+  [false, '(id) => { switch (id) { case 1: return a; } return db.delete(t).where(eq(t.id, id)); }'],
+])('whether a query is built only once is %s for %s', (expected, source) => {
+  // oxlint-disable-next-line no-eval
+  expect(isPlainBuilder((0, eval)(source))).toBe(expected);
 });
 
 test('a handler cannot prepare a query, since a restarted node would prepare it in another call', () => {

@@ -92,6 +92,8 @@ export const keyProbes = {
       await add(cluster, ONCE);
       for (const release of [releaseOf('to'), releaseOf('to', 'other = this.view(() => 0);')]) {
         await cluster.deploy(release);
+        await cluster.advance(2_000);
+        await cluster.complete(cluster.node(1).machineAdmin(1).upgrade({ confirm: true }));
         await cluster.waitForRelease();
         const found = [await add(cluster, ONCE), await countsOf(cluster)];
         expectEqual('a repeat after a release with another key function', found, [1, [0, 1]]);

@@ -3,7 +3,7 @@
 import { parseCursor } from '@gaios/machine/caller';
 import type { SeededRandom } from '@gaios/testkit';
 import type { ClientContext, PerformerContext } from '@gaios/testkit/sim';
-import { CallError, isRejection, type Handle } from 'gaios';
+import { CallError, isRejection, isRejectionError, type Handle } from 'gaios';
 import { attachedTo, digestOf } from '../harness/attachments.ts';
 import { Tally } from '../harness/run.ts';
 import { Seen, type CommandSeen, type WatchSeen } from './checkers.ts';
@@ -114,6 +114,11 @@ export class JournalClients extends Tally {
       seen.known = Math.max(seen.known, (position ?? -1) + 1);
       this.count(isRejection(result) ? 'rejected' : 'answered');
     } catch (error) {
+      if (isRejectionError(error)) {
+        command.end = { outcome: 'not-executed' };
+        this.count('rejected');
+        return command;
+      }
       if (!(error instanceof CallError) || error.code === 'INVALID_ARGUMENT') throw error;
       command.end = { outcome: error.outcome };
       this.count(error.code);

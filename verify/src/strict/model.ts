@@ -69,6 +69,7 @@ export class Model {
   #version: number = VERSIONS.plain;
   #nowMs = 0;
   #revision = 1;
+  #isOldEntry = false;
   /** The revision of the first entry. */
   #firstRevision: number | undefined;
 
@@ -78,7 +79,16 @@ export class Model {
   }
 
   /** @throws SimViolation */
-  execute({ value, nowMs, result, groupIdx, instanceId, batchIndex }: ExecutedOperation): void {
+  execute({
+    value,
+    nowMs,
+    result,
+    groupIdx,
+    instanceId,
+    batchIndex,
+    clusterVersion,
+  }: ExecutedOperation): void {
+    this.#isOldEntry = clusterVersion === 1;
     const entry = decodeEntry(Buffer.from(value, 'latin1')) as Entry;
     const place = `the ${entry.kind} entry at ${groupIdx}/${instanceId}.${batchIndex}`;
     if (entry.version === undefined && commandsOf(entry).length > 0)
@@ -158,7 +168,8 @@ export class Model {
     if (this.#isFull && ignoresBacklog) this.#count(`version ${this.#version} ignores the backlog`);
     if (this.#isFull && !ignoresBacklog && !this.#isStrict) return textOf('backlog-full');
     const { verdict, result } = this.#run((parts) => runOrder(parts, order), ignoresBacklog, true);
-    if (isRejection(result)) return textOf('rejected', [result.code, result.details]);
+    const mark = order.ending === 'throws a rejection' && this.#isStrict && !this.#isOldEntry ? [true] : [];
+    if (isRejection(result)) return textOf('rejected', [result.code, result.details, ...mark]);
     if (verdict === 'failed') return textOf('failed', ['COMMAND_FAILED', 'run']);
     return verdict === 'done' ? textOf('result', result) : textOf(verdict);
   }

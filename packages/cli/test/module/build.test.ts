@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -121,19 +122,18 @@ test('a strict class without a release is served with a warning', async () => {
   expect(await check(server)).toMatchObject({ code: 0, err: '' });
 });
 
-test('the build and the check warn of migrations that a constructor reads from files', async () => {
+test('the build refuses migrations that a constructor reads from files', async () => {
   const module = saved(
     'reads.mjs',
     `import fs from 'node:fs'; import { StrictSqliteMachine } from 'gaios/sqlite';
      export class Shop extends StrictSqliteMachine { static smId = 1; migrations = [fs.readFileSync('${folder}/1.sql', 'utf8')]; }`,
   );
   writeFileSync(join(folder, '1.sql'), 'CREATE TABLE orders (cents INTEGER)');
-  const warned = {
-    code: 0,
-    err: expect.stringMatching(/^warning: \S*reads\.mjs:3: the release reads .*Import each/),
-  };
-  expect(await gaios(['build', module])).toMatchObject(warned);
-  expect(await check(join(folder, 'reads.release'))).toMatchObject(warned);
+  expect(await gaios(['build', module])).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/reads\.mjs:3: the release reads .*Import each/),
+  });
+  expect(existsSync(join(folder, 'reads.release'))).toBe(false);
 });
 
 /** A server whose modules find files by their own place, and whose library has a CommonJS dependency of its own. */

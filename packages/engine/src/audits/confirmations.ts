@@ -67,15 +67,17 @@ export class Confirmations {
    * Resolves and rejects as `Proposals.start`. After the execution, it rejects with NOT_CONFIRMED, or with the reason
    * why the wait has ended, and the outcome `executed`.
    */
-  async run(call: ProposeCall): Promise<unknown> {
+  async run(call: ProposeCall, only?: 'if comparable'): Promise<unknown> {
     const { timeoutMs = 0, signal } = call.options;
     const untilMs = this.#clock.monotonicMs() + timeoutMs;
-    const confirmation = new Confirmation(call.requests.length);
+    const confirmation = new Confirmation(call.requests.length, only !== undefined);
     this.#underWay.add(confirmation);
     try {
       const results = await this.#group.proposals.start({ ...call, confirmation });
       // Some operations were not executed here. Their results come from a checkpoint.
-      if (confirmation.places.length < call.requests.length) confirmation.fail(this.#passedOver());
+      for (let count = confirmation.places.length; count < call.requests.length; count++)
+        if (confirmation.isLenient) confirmation.confirmed();
+        else confirmation.fail(this.#passedOver());
       const leftMs = Math.max(0, untilMs - this.#clock.monotonicMs());
       const facts = { groupIdx: this.#group.groupIdx, timeoutMs };
       await limited(this.#clock, confirmation.agreed, { timeoutMs: leftMs, signal, facts }).catch(asExecuted);
@@ -94,6 +96,7 @@ export class Confirmations {
     if (confirmation !== undefined) {
       const place = `${instanceId}/${batchIndex}`;
       confirmation.places.push(place);
+      if (digest === '' && confirmation.isLenient) return confirmation.confirmed();
       if (result === undefined) return this.#notComparable(confirmation, place);
       this.#open.set(place, { confirmation, mine: digest, voters: this.#voters, others: new Map() });
       this.#judge(place);

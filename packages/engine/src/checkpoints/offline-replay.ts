@@ -4,6 +4,7 @@
  */
 
 import { DIRECTORY_SM_ID, SYSTEM_SM_ID } from '@gaios/sm-base';
+import { replaceCodePointAt } from '@gaios/sm-base/internal';
 import { encodeConcluded, type Configuration, type ReplicaView } from '@gaios/core';
 import { encodeMembership, GroupDirectory } from '@gaios/config-sm';
 import { frameworkPieces } from '@gaios/proto';
@@ -17,8 +18,10 @@ import { SecondState } from './replay.ts';
 import { baseOf, candidates } from './startup.ts';
 
 /** No proposal is that of this process. The members come from the log's first configuration. */
-const emptyState = (life: number): ReplayState =>
-  new ReplayState({ nodeId: 0, storageId: '', boot: 0 }, { members: [], life });
+const emptyState = (life: number): ReplayState => {
+  replaceCodePointAt();
+  return new ReplayState({ nodeId: 0, storageId: '', boot: 0 }, { members: [], life });
+};
 
 const emptyDirectory = (): GroupDirectory =>
   new GroupDirectory({ replayedUpTo: Infinity, onGroup: () => {} });

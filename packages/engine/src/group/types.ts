@@ -83,6 +83,7 @@ export interface GroupShared extends NodeContext {
     PeerLiveness,
     | 'hashes'
     | 'heartbeatOf'
+    | 'hasSameSqlite'
     | 'countFirstHash'
     | 'isUp'
     | 'isReachedByPeer'

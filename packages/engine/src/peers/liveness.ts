@@ -83,6 +83,8 @@ interface Peer {
   greeted: boolean;
   /** The last one over this connection. It tells what the peer's release can do. */
   lastHeartbeat?: PairMessageOf<'Heartbeat'>;
+  /** From its last heartbeat over any connection. 0: that has named none. */
+  sqliteVersion?: number;
   /** When its last heartbeat or answer arrived. */
   heardMs?: number;
   /** When `dataArrived` was last called for it. */
@@ -96,6 +98,10 @@ const LATE_SHARE = 1 / 4;
 
 /** Peers would refuse a heartbeat with a time before 1970, and a wrong clock must not cost a node its support. */
 const sendable = (ms: number): number => Math.max(1, Math.floor(ms));
+
+/** SQLite's own number for a version: 3_045_001 for 3.45.1. */
+export const sqliteVersionNumber = (version: string | undefined): number | undefined =>
+  version?.split('.', 3).reduce((number, part) => number * 1_000 + Number(part), 0);
 
 export class PeerLiveness implements Due {
   dueMs = Infinity;
@@ -111,6 +117,8 @@ export class PeerLiveness implements Due {
   readonly disks: SlowDisks;
   /** What the heartbeats say about this node's hashes (audits/bytes/state-rounds.ts). */
   readonly hashes = { slow: new Set<number>(), first: 0, throwing: new Set<number>() };
+  /** This node's, as heartbeats name it. */
+  sqliteVersion: number | undefined = undefined;
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
   #lastSeenMs: number;
@@ -200,6 +208,14 @@ export class PeerLiveness implements Due {
   wireVersionOf(nodeId: number): number | undefined {
     const { identity, lastHeartbeat } = this.#peers.get(nodeId) ?? {};
     return identity && lastHeartbeat && (lastHeartbeat.wireVersion ?? 1);
+  }
+
+  /** Whether that node had this node's SQLite when it was last heard, as far as both name one. Undefined: it was never heard. */
+  hasSameSqlite(nodeId: number): boolean | undefined {
+    const own = this.sqliteVersion;
+    if (own === undefined || nodeId === this.#parts.self.nodeId) return true;
+    const version = this.#peers.get(nodeId)?.sqliteVersion;
+    return version === undefined ? undefined : version === own || version === 0;
   }
 
   /** Counts a first hash that begins or ends, and tells the peers at once. */
@@ -335,6 +351,7 @@ export class PeerLiveness implements Due {
     }
     if (message.kind === 'Heartbeat') {
       peer.lastHeartbeat = message;
+      peer.sqliteVersion = message.sqliteVersion ?? 0;
       const answeredMs = this.support.answeredMs(from, message.seq);
       this.clocks.heard(from.nodeId, message, { answeredMs, atMs: readingMs });
       this.#parts.heartbeat(from, message);
@@ -495,6 +512,7 @@ export class PeerLiveness implements Due {
       slowHashes: [...this.hashes.slow],
       firstHashes: this.hashes.first,
       failedTrials: this.hashes.throwing.size,
+      sqliteVersion: this.sqliteVersion,
     };
     const sent = message.kind === 'Heartbeat' ? { ...own, ...message } : message;
     this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message: sent }));

@@ -61,6 +61,8 @@ export class Timestamps {
   #anchorMs = 0;
   #anchoredAtMs = 0;
   #isWaiting = false;
+  /** The monotonic reading at which this node last executed something. */
+  #executedAtMs = Infinity;
 
   constructor(parts: TimestampsParts) {
     this.#parts = parts;
@@ -102,6 +104,19 @@ export class Timestamps {
     const { configuration } = group.view;
     if (liveness.hasSlept || liveness.clusterClock.isConfirmed(configuration, own)) return own.wallMs;
     return liveness.clusterClock.estimate(configuration, own, log.nowMs)?.timeMs ?? own.wallMs;
+  }
+
+  executed(nowMs: number): void {
+    this.#executedAtMs = nowMs;
+  }
+
+  /** How far the stamp of a value that is proposed now will be ahead of the voters' time. 0 if that is within the allowed skew. */
+  leadMs(): number {
+    const { clock, log, limits } = this.#parts;
+    // The leader's time goes on while the log is idle.
+    const idleMs = Math.max(0, clock.monotonicMs() - this.#executedAtMs);
+    const leadMs = log.nowMs + idleMs * SLOW_RATE - this.presentMs();
+    return leadMs > limits.maxClockSkewMs ? leadMs : 0;
   }
 
   /** What is wrong now, whether this node leads or not. Nothing is known without a majority. */

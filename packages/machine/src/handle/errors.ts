@@ -1,6 +1,7 @@
 /** The errors of calls through a handle. */
 
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
+import { codeOf, type Rejection } from '../protocol/rejection.ts';
 
 /** The errors after which another attempt may succeed. A handle tries again until its deadline. */
 const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
@@ -17,6 +18,7 @@ const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
 /** The errors that also pass with time, but of which the caller should know at once. */
 const PASSING: ReadonlySet<ErrorCode> = new Set([
   'BACKLOG_FULL',
+  'CLOCK_AHEAD',
   'EFFECTS_OFF',
   'GROUP_STALLED',
   'IDEMPOTENCY_KEYS_FULL',
@@ -42,3 +44,32 @@ export class CallError extends GaiosError {
     this.retryable = outcome === 'not-executed' && (TRANSIENT.has(code) || PASSING.has(code));
   }
 }
+
+/** Marks a `RejectionError`. The symbol is registered, so that another copy of this package recognizes the error. */
+export const REJECTION_ERROR = Symbol.for('gaios.rejectionError');
+
+/**
+ * What a handle throws if the handler has thrown `reject(code, details)`. A handle of `throwing` also throws it if the
+ * handler has returned the rejection. It is not a `CallError`, so your own codes never mix with the codes of Gaios. Test for it with `isRejectionError`.
+ */
+export class RejectionError extends Error {
+  override readonly name = 'RejectionError';
+  /** The code that the handler has passed to `reject`. */
+  readonly code: string;
+  /** The details that the handler has passed to `reject`. */
+  readonly details: unknown;
+
+  constructor(member: string, rejection: Pick<Rejection, 'code' | 'details'>) {
+    super(`${member} was rejected with ${codeOf(rejection)}`);
+    this.code = rejection.code;
+    this.details = rejection.details;
+    Object.defineProperty(this, REJECTION_ERROR, { value: true });
+  }
+}
+
+/** For `allGroups`, whose errors are all of one class. */
+export const asCallError = (error: CallError | RejectionError): CallError => {
+  if (!(error instanceof RejectionError)) return error;
+  const options = { facts: { rejection: codeOf(error) }, cause: error };
+  return new CallError(new GaiosError('COMMAND_FAILED', error.message, options), 'not-executed');
+};

@@ -3,8 +3,8 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { AttemptOptions, LiveAnswer } from '../protocol/service.ts';
 import { isSilence, notRepeated } from '../protocol/silences.ts';
-import { watcherBackoffMs, resultOf, type CallerClock } from './call.ts';
-import { CallError, isTransient } from './errors.ts';
+import { watcherBackoffMs, resultOrThrown, type CallerClock } from './call.ts';
+import { CallError, isTransient, RejectionError } from './errors.ts';
 import type { WatchingCallers } from './own-commands.ts';
 import type { Signals } from './signals.ts';
 import type { LiveOptions } from './types.ts';
@@ -113,7 +113,7 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
         } else {
           const { cursor, reply } = answer;
           if (cursor !== this.#seen) {
-            const value = resultOf(this.#parts.name, reply.status, reply.value);
+            const value = resultOrThrown(this.#parts.name, reply.status, reply.value);
             this.#asked.shift()?.resolve({ done: false, value });
           }
           after = this.#seen = cursor;
@@ -125,7 +125,9 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
         returned = commands.returned;
       }
     } catch (error) {
-      this.#asked.shift()?.reject(new CallError(error, 'not-executed'));
+      this.#asked
+        .shift()
+        ?.reject(error instanceof RejectionError ? error : new CallError(error, 'not-executed'));
     } finally {
       release?.();
       unfollow?.();

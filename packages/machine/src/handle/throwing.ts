@@ -2,32 +2,11 @@
 
 import { invalid } from '../protocol/errors.ts';
 import type { AnyMachine, Callable, StrictClass } from '../protocol/members.ts';
-import { codeOf, isRejection, type Rejection } from '../protocol/rejection.ts';
+import { isRejection, type Rejection } from '../protocol/rejection.ts';
+import { REJECTION_ERROR, RejectionError } from './errors.ts';
 import { withMembers } from './handles.ts';
 import { callOrWatcher, LIVE } from './live.ts';
 import type { CallOptionsOf, Handle, LiveName, LiveOptions, ViewsOf } from './types.ts';
-
-/** Marks a `RejectionError`. The symbol is registered, so that another copy of this package recognizes the error. */
-const BRAND = Symbol.for('gaios.rejectionError');
-
-/**
- * What a handle of `throwing` throws if the handler has refused the call with `reject(code, details)`. It is not a
- * `CallError`, so your own codes never mix with the codes of Gaios. Test for it with `isRejectionError`.
- */
-export class RejectionError extends Error {
-  override readonly name = 'RejectionError';
-  /** The code that the handler has passed to `reject`. */
-  readonly code: string;
-  /** The details that the handler has passed to `reject`. */
-  readonly details: unknown;
-
-  constructor(member: string, rejection: Pick<Rejection, 'code' | 'details'>) {
-    super(`${member} was rejected with ${codeOf(rejection)}`);
-    this.code = rejection.code;
-    this.details = rejection.details;
-    Object.defineProperty(this, BRAND, { value: true });
-  }
-}
 
 /** The commands and views of a machine, each with its `arguments` and its `result`. */
 type CallsOf<M> = {
@@ -56,7 +35,7 @@ export type RejectionErrorOf<M> = M extends StrictClass
 export const isRejectionError = <M extends AnyMachine | StrictClass = never>(
   error: unknown,
 ): error is [M] extends [never] ? RejectionError : RejectionErrorOf<M> =>
-  typeof error === 'object' && error !== null && BRAND in error;
+  typeof error === 'object' && error !== null && REJECTION_ERROR in error;
 
 /** What `throwing` returns: a `Handle` whose results are never rejections. */
 export type ThrowingHandle<M extends AnyMachine> = {

@@ -29,7 +29,7 @@ export class Rejection<Code extends string = string, Details = unknown> {
 
 /**
  * Return this from a command or view to refuse the call. Gaios undoes what the handler has changed. You can also throw the
- * rejection. It is then missing from the type of the result, so call the machine through `throwing`.
+ * rejection. The caller then gets a `RejectionError` in place of a result.
  */
 export function reject<const Code extends string>(code: Code): Rejection<Code, undefined>;
 export function reject<const Code extends string, Details>(
@@ -47,6 +47,17 @@ export const isRejection = (result: unknown): result is Rejection => {
   unseen?.delete(result as Rejection);
   return typeof result === 'object' && result !== null && BRAND in result;
 };
+
+/** The rejections that callers get as results, although their handlers throw them. */
+const asResults = new WeakSet<Rejection>();
+
+/** For the recipes, whose callers expect every rejection as a result, in every version of Gaios. */
+export const asResult = (rejection: Rejection): Rejection => {
+  asResults.add(rejection);
+  return rejection;
+};
+
+export const isAsResult = (rejection: Rejection): boolean => asResults.has(rejection);
 
 /** A rejection's code as text for messages. In plain JavaScript, the code may be anything. */
 export const codeOf = ({ code }: { readonly code: unknown }): string =>

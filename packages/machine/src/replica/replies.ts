@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { decodeValue, encodePooled, encodeValue, VALUE_BYTES_MAX } from '@gaios/codec';
 import { GaiosError, NO_BYTES } from '@gaios/sm-base';
-import { isRejection } from '../protocol/rejection.ts';
+import { isRejection, type Rejection } from '../protocol/rejection.ts';
 import type { Reply, ReplyStatus } from '../protocol/service.ts';
 
 export const statusReply = (status: ReplyStatus): Reply => ({ status, value: NO_BYTES });
@@ -26,6 +26,15 @@ export const resultReply = replyBy(encodeValue);
 
 /** Like `resultReply`. The reply of a view is never stored, so it needs no memory of its own. */
 export const viewReply = replyBy(encodePooled);
+
+/**
+ * The reply for a rejection that a handler has thrown. Its type is not among the handler's results, so the third element
+ * tells a handle to throw it, too. A handle of Gaios 0.11.0 ignores that element.
+ */
+export const thrownReply = ({ code, details }: Rejection): Reply => ({
+  status: 'rejected',
+  value: encodeValue([code, details, true], { name: 'rejection', exact: true, bytesMax: VALUE_BYTES_MAX }),
+});
 
 export const DONE = resultReply(undefined);
 

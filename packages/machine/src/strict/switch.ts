@@ -11,6 +11,7 @@ import { revisionAtLevel } from '../protocol/features.ts';
 import { REVISION, revisionOf } from '../protocol/revisions.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
+import { changedKeys } from '../replica/key-changes.ts';
 import { versionOf } from '../replica/members.ts';
 import { removeEffect } from '../replica/outbox.ts';
 import { releaseRows, type SwitchTrial, type TrialOptions } from '../replica/releases.ts';
@@ -85,8 +86,14 @@ export const trySwitch = (
   sides: Switch,
 ): Problems & Pick<SwitchTrial, 'migrations' | 'needsTrial'> => {
   const { takeover, record, ...problems } = read((store) => planOf(store, store.readHeader(), sides));
-  const trial = { ...problems, migrations: takeover.ran.length };
-  if (problems.error !== undefined) return trial;
+  if (problems.error !== undefined) return { ...problems, migrations: takeover.ran.length };
+  // Not a part of the plan, since the switches that are in the log must replay as they ran.
+  const keys = sides.old?.definition.release && changedKeys(sides.old.definition, sides.next.definition);
+  const toConfirm = [problems.needsConfirmation ?? [], keys ?? []].flat();
+  const trial = {
+    ...(keys === undefined ? problems : { needsConfirmation: toConfirm.join('. Also, ') }),
+    migrations: takeover.ran.length,
+  };
   const migratesData = sides.old !== undefined && record.length > takeover.ran.length;
   if (options.skipsMigrations === true && migratesData) return { ...trial, needsTrial: true };
   const { definition, state } = sides.next;
@@ -104,7 +111,7 @@ export const trySwitch = (
   if (failure !== undefined) return { ...trial, error: failure.message };
   // A new machine runs steps that others may have run long ago, so nothing may hold it up.
   if (warnings.length === 0 || sides.old === undefined) return trial;
-  const needsConfirmation = [problems.needsConfirmation ?? [], warnings].flat().join('. Also, ');
+  const needsConfirmation = [...toConfirm, ...warnings].join('. Also, ');
   return { migrations: trial.migrations, needsConfirmation };
 };
 

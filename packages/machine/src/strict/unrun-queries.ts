@@ -28,6 +28,18 @@ export const noteQuery = (query: BuiltQuery): (() => void) => {
   return () => void unused?.delete(query);
 };
 
+/** Tells the adapter that the running entry is from before cluster version 2, so its prepared queries must run as they did then. */
+noteQuery.isOldEntry = false;
+
+export const asOldEntry = <T>(execute: () => T): T => {
+  noteQuery.isOldEntry = true;
+  try {
+    return execute();
+  } finally {
+    noteQuery.isOldEntry = false;
+  }
+};
+
 /** Runs a handler, and then gives `found` each of its queries that should have run. `found` may throw. */
 export const watchingQueries = <T>(handler: () => T, found: (query: BuiltQuery) => void): T => {
   const outer = current;

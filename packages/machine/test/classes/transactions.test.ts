@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { z } from 'zod';
-import { giveUp, isRejection, reject, unchecked } from '../../../node/src/index.ts';
+import { giveUp, isRejection, isRejectionError, reject, unchecked } from '../../../node/src/index.ts';
 import { range, start } from '@gaios/test-harness/kinds';
 import { deploy, onEveryNode, strictKinds } from '@gaios/test-harness/strict';
 
@@ -51,7 +51,10 @@ describe.each(strictKinds)('%s', (_kind, Numbers) => {
           ? { code: 'NO', details: 7 }
           : { code: 'COMMAND_FAILED', outcome: 'not-executed', retryable: false, facts: { name: 'order' } },
       );
-      expect(isRejection(answer)).toBe(ending.includes('reject'));
+      expect([isRejection(answer), isRejectionError(answer)]).toEqual([
+        ending === 'rejects',
+        ending === 'throws a rejection',
+      ]);
       await done(shop.send('one'));
       await cluster.advance(6_000);
       expect(await onEveryNode(run)).toEqual(range(3).map(() => ({ old: 1 })));

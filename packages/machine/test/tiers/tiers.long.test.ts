@@ -31,3 +31,9 @@ test.each(share([1], [1, 2, 3, 4]))(
   },
   240_000,
 );
+
+test('a handler gets the right code point under Maglev', async () => {
+  const program = await builtProgram(new URL('code-point.ts', import.meta.url));
+  const args = [...TIERS.maglev, '--no-concurrent-recompilation', program];
+  expect((await promisify(execFile)(process.execPath, args)).stdout).toBe('0');
+}, 60_000);

@@ -7,7 +7,7 @@
 
 import { StrictMachine } from '@gaios/machine';
 import { reject, type StrictContext } from '@gaios/machine/caller';
-import { changeInPlace, ownFunction } from '@gaios/machine/internal';
+import { asResult, changeInPlace, ownFunction } from '@gaios/machine/internal';
 import { checkLimit } from './parts/limits.ts';
 import { mayUse, ownedBy, subjectOf, type Called, type Owned } from './parts/owners.ts';
 import { asEncoded, unpack, type Packed } from './parts/packed.ts';
@@ -151,7 +151,7 @@ export abstract class LeasingMachine<
   protected attach(ticket: string, seenRevision: number, at?: Called): number {
     const lease = this.#live(leaseOf(ticket), seenRevision, at);
     // oxlint-disable-next-line typescript/only-throw-error -- a strict handler may throw its rejection
-    if (lease === undefined) throw reject('LEASE_GONE');
+    if (lease === undefined) throw asResult(reject('LEASE_GONE'));
     lease.tickets.add(ticket);
     return ++lease.revision;
   }

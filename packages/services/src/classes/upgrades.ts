@@ -7,7 +7,7 @@
 import { votersOf } from '@gaios/core';
 import { type Definition, type MachineStatus, type PendingUpgrade } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
-import { entryVersionOf, REVISION, revisionOf, SQL_REVISION } from '@gaios/machine/internal';
+import { changedKeys, entryVersionOf, REVISION, revisionOf, SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../machines/key-groups.ts';
@@ -374,7 +374,9 @@ export class Upgrades extends Rollout {
   #assess(next: Definition, survey: Survey): PendingUpgrade {
     const { replica, shared, isBegun } = this.machine;
     const own = shared.peerCode.own(replica);
-    const isClassManual = (isBegun ? [next] : replica.versions.all).some(isManual);
+    const { inForce } = this;
+    const hasNewKeys = isBegun && inForce !== undefined && changedKeys(inForce, next) !== undefined;
+    const isClassManual = hasNewKeys || (isBegun ? [next] : replica.versions.all).some(isManual);
     const lacks = (code: Code | undefined): boolean =>
       isBegun ? codeFor(code, next)?.previous !== codeFor(own, next)?.previous : !hasVersion(code, next);
     return {

@@ -38,6 +38,7 @@ const STATUSES: Partial<Record<ErrorCode, number>> = {
   NOT_EXECUTED: 503,
   NOT_DEPLOYED: 503,
   EFFECTS_OFF: 503,
+  CLOCK_AHEAD: 503,
   TIMEOUT: 504,
 };
 

@@ -1,6 +1,6 @@
 /**
  * The map's calls for counters and expiry read and write keys under names of their own. A guard of `get`, `set` or `delete`
- * must not be bypassed by them (docs/recipes.md, "Guarding the map").
+ * must not be bypassed by them (docs/recipes.md, "Guarding the map"), and a wrong agreed time must not end their keys.
  */
 
 import { decodeValue } from '@gaios/codec';
@@ -45,4 +45,29 @@ export const refuseBypass = (
   if (bypassed === undefined) return;
   const detail = `${definition.name} overrides ${bypassed}, which ${name} would bypass. To offer ${name}, override it, too`;
   throw new GaiosError('FORBIDDEN', detail, { facts: { ...facts, name }, outcome: 'not-executed' });
+};
+
+/** The share of its life that a key may lose to an agreed time that is ahead. */
+const LOST_SHARE_MAX = 1 / 10;
+
+/**
+ * Refuses a date that the agreed time would reach much too early, since the key would vanish while its call succeeds. A date
+ * that has passed is meant to do that. `argument` is the output of the schema.
+ * @throws GaiosError CLOCK_AHEAD
+ */
+export const refuseEarlyExpiry = (
+  { group, facts }: LocalMachine,
+  definition: Definition,
+  { name, argument }: Pick<SchemaCall, 'name' | 'argument'>,
+): void => {
+  if (!COUNTERS_AND_EXPIRY.has(name)) return;
+  // A subclass may have put a guard in front of the map's own member.
+  if (definition.smId !== MAP_SM_ID && !isCounterOrExpiry(definition, name)) return;
+  const leadMs = Math.round(group.timestamps.leadMs());
+  if (leadMs === 0) return;
+  const { expiresAt = Infinity } = Object(decodeValue(argument)) as { readonly expiresAt?: number };
+  const lifeMs = expiresAt - group.timestamps.presentMs();
+  if (!(lifeMs > 0 && leadMs > lifeMs * LOST_SHARE_MAX)) return;
+  const detail = `the agreed time of group ${facts.groupIdx} is ${Math.ceil(leadMs / 1_000)} s ahead of the clocks, so this key would expire too early. Use ttlMs in place of expiresAt, or stop the group's voters for that long`;
+  throw new GaiosError('CLOCK_AHEAD', detail, { facts: { ...facts, name, leadMs }, outcome: 'not-executed' });
 };

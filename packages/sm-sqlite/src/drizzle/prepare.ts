@@ -4,8 +4,10 @@ import { is, SQL, Table } from 'drizzle-orm';
 
 import { withClockGuarded } from './clock-guard.ts';
 import type { MachineDialect } from './dialect.ts';
+import { isPlainBuilder } from './plain-builders.ts';
 import { compileCheckedQuery, describeArgumentPath, misuseOfPrepare } from './stand-ins.ts';
 import type { Compiled, Preparable, QuerySource } from './stand-ins.ts';
+import { isInOldEntry } from './unrun-queries.ts';
 
 /** What `db.prepare` returns. Its methods take the arguments of the function that has built the query. */
 export type PreparedQuery<Arguments extends unknown[], Built extends Preparable> = {
@@ -53,11 +55,18 @@ export const preparerOfDialect = (dialect: MachineDialect): Prepare =>
       compileCheckedQuery({ dialect, build, table }),
     );
     const count = table ? 1 : build.length;
-    return {
-      run: (...values: unknown[]) => statement.run(valuesOfInputs(inputs, count, values)),
-      get: (...values: unknown[]) => statement.get(valuesOfInputs(inputs, count, values)),
-      all: (...values: unknown[]) => statement.all(valuesOfInputs(inputs, count, values)),
-    };
+    const isPlain = count === 0 || isPlainBuilder(build);
+    const runner =
+      (end: 'run' | 'get' | 'all') =>
+      (...values: unknown[]): unknown => {
+        const parameters = valuesOfInputs(inputs, count, values);
+        if (isPlain || isInOldEntry(dialect)) return statement[end](parameters);
+        // The function may test its arguments, so only the values themselves give the right query.
+        return build(...values)
+          .prepare()
+          [end]({} as never);
+      };
+    return { run: runner('run'), get: runner('get'), all: runner('all') };
   }) as Prepare;
 
 /** Takes each input from the arguments of a run, and converts it as its column demands. `count` arguments are allowed. */

@@ -9,6 +9,11 @@ import type { MachineDialect } from './dialect.ts';
 const NOTE_QUERY = Symbol.for('gaios.noteQuery');
 type NoteQuery = (query: { readonly kind: string; readonly built: object; explain(): string }) => () => void;
 
+/** Whether the running entry is from before cluster version 2. A class outside a release replays it with this file. */
+export const isInOldEntry = (dialect: MachineDialect): boolean =>
+  (dialect.running as { [NOTE_QUERY]?: { readonly isOldEntry?: boolean } } | undefined)?.[NOTE_QUERY]
+    ?.isOldEntry === true;
+
 /** A kind of query. Drizzle reads one of the members `users` whenever it runs the query, or makes it a part of another. */
 interface Watched {
   readonly kind: 'write' | 'read' | 'subquery';

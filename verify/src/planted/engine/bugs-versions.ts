@@ -10,6 +10,26 @@ const GROUP_STATE = 'packages/sm-sqlite/src/group-state.ts';
 const GROUP_STEPS = 'packages/sm-sqlite/src/database/group-steps.ts';
 
 export const versionBugs = {
+  'other-sqlite-acknowledges-alone': bug(
+    'versions',
+    'a node acknowledges its own result while the voters have different versions of SQLite',
+    probe('mixedSqlite'),
+    {
+      file: 'packages/engine/src/audits/mixed-sqlite.ts',
+      find: 'if (isSame === false) return true;',
+      replace: 'if (isSame === false) return false;',
+    },
+  ),
+  'old-rejection-is-marked': bug(
+    'versions',
+    'a thrown rejection gets its new reply before all nodes know that',
+    probe('thrownRejections'),
+    {
+      file: 'packages/machine/src/strict/transactions.ts',
+      find: ' && operation.clusterVersion !== 1',
+      replace: '',
+    },
+  ),
   'old-code-goes-on': bug(
     'versions',
     'a node with older code executes what follows a new version',

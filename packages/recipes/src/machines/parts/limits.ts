@@ -1,6 +1,7 @@
 /** How much the machine of a recipe holds. The limits decide what commands do, so they are part of its state. */
 
 import { reject } from '@gaios/machine/caller';
+import { asResult } from '@gaios/machine/internal';
 import { integer, optional } from './schemas.ts';
 
 export interface Usage {
@@ -21,7 +22,7 @@ export const checkLimit = <Name extends string>(
   amount: number,
 ): void => {
   // oxlint-disable-next-line typescript/only-throw-error -- a strict handler may throw its rejection
-  if (amount > limits[limit]) throw reject('FULL', { limit, max: limits[limit] });
+  if (amount > limits[limit]) throw asResult(reject('FULL', { limit, max: limits[limit] }));
 };
 
 /** Adds to the usage, and rejects the command if that takes it beyond a limit. Shrinking works even above a limit. */

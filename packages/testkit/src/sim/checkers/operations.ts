@@ -20,6 +20,8 @@ export interface ExecutedOperation extends Place {
   /** The result as text. */
   readonly result: string;
   readonly nowMs: number;
+  /** As in `ExecuteContext`. */
+  readonly clusterVersion?: 1;
   /** Hash of the machine's state after the operation; '' if it is not known. */
   readonly state: string;
   /** The machine that executed the operation, if there may be several. */

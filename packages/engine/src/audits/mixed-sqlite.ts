@@ -1,0 +1,61 @@
+/**
+ * Two versions of SQLite may give different results for the same SQL. While the voters of a group have different versions, a
+ * call to a machine on SQLite is confirmed by a majority, as with `confirm`. So the replica that a comparison stops has
+ * acknowledged nothing that the others lack, and SQL on which the versions agree needs no pause (docs/internals/invariants.md).
+ */
+
+import { GaiosError, unwrapRequest, wrapValue, type SMFac } from '@gaios/sm-base';
+import { usesSqlite } from '@gaios/sm-base/internal';
+import { votersOf, type Configuration } from '@gaios/core';
+import type { ProposeCall } from '../requests/proposals.ts';
+import type { Confirmations } from './confirmations.ts';
+import { isMajority } from './round.ts';
+
+interface Group {
+  readonly clusterVersion: number;
+  readonly view: { readonly configuration: Configuration };
+  readonly machines: Pick<SMFac, 'get'>;
+  readonly tuning: { readonly timeoutMs: number };
+  readonly audit: { readonly confirmations: Pick<Confirmations, 'run'> };
+}
+
+interface Peers {
+  hasSameSqlite(nodeId: number): boolean | undefined;
+}
+
+/** The bits above these say which headers a value has (sm-base/src/request.ts). */
+const SM_IDS = 2 ** 28;
+
+const DIFFERS =
+  'the command was executed, but no majority has confirmed its result, while the nodes have different versions of SQLite. Give all nodes the same better-sqlite3, and read the state to learn the outcome';
+
+/** Also true after a start, until a majority has been heard. Before cluster version 2, that majority may never name a version. */
+const mayDiffer = (group: Group, peers: Peers): boolean => {
+  const voters = votersOf(group.view.configuration);
+  let same = 0;
+  for (const nodeId of voters) {
+    const isSame = peers.hasSameSqlite(nodeId);
+    if (isSame === false) return true;
+    if (isSame) same++;
+  }
+  return group.clusterVersion > 1 && !isMajority(same, voters);
+};
+
+/** Starts the call with a confirmation, if it needs one. Otherwise returns undefined. */
+export const confirmedIfMixed = (
+  group: Group,
+  peers: Peers,
+  call: ProposeCall,
+): Promise<unknown> | undefined => {
+  if (!call.requests.some(({ smId }) => usesSqlite(group.machines.get(smId % SM_IDS)))) return undefined;
+  // Only the proposer has an `SMCtx`, so its result may rightly differ.
+  if (!mayDiffer(group, peers) || call.contexts.some((context) => context !== undefined)) return undefined;
+  const requests = call.requests.map((request) => wrapValue({ ...unwrapRequest(request), toConfirm: true }));
+  const options = { ...call.options, timeoutMs: call.options.timeoutMs ?? group.tuning.timeoutMs };
+  return group.audit.confirmations
+    .run({ ...call, requests, options }, 'if comparable')
+    .catch((error: unknown) => {
+      if (!(error instanceof GaiosError) || error.code !== 'NOT_CONFIRMED') throw error;
+      throw new GaiosError(error.code, DIFFERS, { facts: error.facts, outcome: 'executed', cause: error });
+    });
+};

@@ -1,0 +1,6 @@
+/** Marks the machines whose results can depend on the version of SQLite. */
+
+export const USES_SQLITE: unique symbol = Symbol.for('gaios.usesSqlite');
+
+export const usesSqlite = (machine: object | undefined): boolean =>
+  machine !== undefined && Reflect.get(machine, USES_SQLITE) === true;
