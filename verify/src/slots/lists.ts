@@ -4,10 +4,10 @@
  */
 
 import { createHash } from 'node:crypto';
+import { slotOfKey } from '@gaios/machine/caller';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { SnapshotStateMachine } from '@gaios/sm-base';
 import type { ExecuteContext, QueryContext, SlotPage, Snapshot } from '@gaios/sm-base';
-import { slotOfKey } from 'gaios/engine';
 
 export const LISTS = 1;
 export const GROUPS = 2;

@@ -12,7 +12,6 @@ import type { FrozenGroup, ReplayOperation, StoredCheckpoint } from '@gaios/chec
 import { declarationOf } from '../execution/declarations.ts';
 import { freezeFramework, restoreFramework } from '../execution/framework-state.ts';
 import { ReplayState } from '../execution/replay-state.ts';
-import type { SlotTable } from '../slots/slot-table.ts';
 import { CheckpointMarker } from './marker.ts';
 import { SecondState } from './replay.ts';
 import { baseOf, candidates } from './startup.ts';
@@ -72,7 +71,7 @@ export class OfflineState {
     this.#state.restore({ ...snapshot, declarations });
   }
 
-  get slots(): SlotTable {
+  get slots(): ReplayState['slots'] {
     return this.#state.slots;
   }
 
