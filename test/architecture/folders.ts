@@ -324,6 +324,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'trouble',
       'order',
       'versions',
+      'slots',
     ],
     harness: [],
     machines: ['harness'],

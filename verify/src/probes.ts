@@ -15,6 +15,7 @@ import { linkProbes } from './machines/link-probes.ts';
 import { nodeProbes } from './machines/node-probes.ts';
 import { replicaProbes } from './machines/replica-probes.ts';
 import { orderProbes } from './order/probes.ts';
+import { slotProbes } from './slots/probes.ts';
 import { skipProbes } from './skips/probes.ts';
 import { releaseProbes } from './releases/probes.ts';
 import { requestIdProbes } from './request-ids/probes.ts';
@@ -29,6 +30,7 @@ import { mixedProbes } from './versions/mixed-probes.ts';
 import { valueTypeProbes } from './versions/value-type-probes.ts';
 
 export const probes = {
+  ...slotProbes,
   ...replicaProbes,
   ...nodeProbes,
   ...linkProbes,

@@ -27,6 +27,7 @@ import { readmissionBugs } from './bugs-readmission.ts';
 import { releaseBugs } from './bugs-releases.ts';
 import { messageBugs } from './bugs-messages.ts';
 import { skipBugs } from './bugs-skips.ts';
+import { slotBugs } from './engine/bugs-slots.ts';
 import { slowBugs } from './engine/bugs-slow.ts';
 import { spaceBugs } from './engine/bugs-space.ts';
 import { sqliteBugs } from './bugs-sqlite.ts';
@@ -71,6 +72,7 @@ export const plantedBugs = {
   ...versionBugs,
   ...overloadBugs,
   ...orderBugs,
+  ...slotBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

@@ -79,7 +79,7 @@ export class Lists extends SnapshotStateMachine<string> {
   readonly smId = LISTS;
   #contents: Contents = { lists: [], writes: 0 };
 
-  execute(value: Uint8Array, context: ExecuteContext): string {
+  execute(value: Uint8Array, context: ExecuteContext): string | Promise<string> {
     return applyTo(this.#contents, value, context);
   }
 

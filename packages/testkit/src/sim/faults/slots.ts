@@ -8,7 +8,7 @@ export const slotFaults = {
     weight: 1,
     draw: (random, shape) => ({
       // The short ones are given up in the middle of the copy.
-      durationMs: random.pick([30, 80, 200, 1_000, 5_000]),
+      durationMs: random.pick([1, 10, 40, 200, 1_000, 5_000]),
       nodes: drawNodes(random, shape, 1),
       amount: random.below(1_000_000),
     }),

@@ -1,0 +1,69 @@
+/** Planted bugs in the moves of slots (docs/internals/invariants.md, "Slots"). */
+
+import { bug, engine, probe, services, type BySlots, type PlantedBug } from '../bug.ts';
+
+const busy = {
+  voters: 3,
+  learners: 0,
+  spares: 0,
+  simulatedMs: 2_000,
+  operationsPerSecond: 100,
+  tuning: { heartbeatIntervalMs: 50, electionTimeoutMs: 300 },
+} as const;
+
+/** The seed draws only the calls, the moves, the faults of clients, the delays, and how far the clocks differ. */
+const calm: BySlots = { by: 'slots', given: { ...busy, faults: false } };
+/** Steps and values arrive late, and leaders change. */
+const shaky: BySlots = { by: 'slots', given: { ...busy, faults: { kinds: ['delay', 'partition', 'pause'], everyMs: 300 } } };
+const crashing: BySlots = { by: 'slots', given: { ...busy, faults: { kinds: ['crash'], everyMs: 300 } } };
+
+const table = engine('slots/slot-table');
+const driver = services('bytes/slot-driver');
+
+export const slotBugs = {
+  'frozen-slot-takes-values': bug('slots', 'a slot takes values while it is copied', calm, {
+    file: table,
+    find: "state === 'owned' || (isRead && state === 'leaving');",
+    replace: "state === 'owned' || state === 'leaving' || (isRead && state === 'gone');",
+  }),
+  'former-owner-answers': bug('slots', 'a group answers reads of a slot that it has released', calm, {
+    file: table,
+    find: 'return serves && epoch === place.epoch ?',
+    replace: 'return isRead || (serves && epoch === place.epoch) ?',
+  }),
+  'value-without-epoch': bug('slots', 'a value that was refused runs once its slot has thawed or returned', probe('returnedSlot'), {
+    file: table,
+    find: 'serves && epoch === place.epoch ? undefined',
+    replace: 'serves && epoch >= place.epoch ? undefined',
+  }),
+  'late-step-counts': bug('slots', 'a step replaces a row that has changed since it was read', shaky, {
+    file: table,
+    find: 'row.revision !== (table.get(smId)?.get(slot)?.revision ?? 0)',
+    replace: 'row.revision < 0',
+  }),
+  'checkpoint-without-slots': bug('slots', 'a replica that loads a checkpoint forgets where the slots are', crashing, {
+    file: engine('execution/replay-state'),
+    find: 'this.#slots = snapshot.slots ?? NO_SLOTS;',
+    replace: 'this.#slots = NO_SLOTS;',
+  }),
+  'release-before-copied': bug('slots', 'the source releases a slot after its first page', calm, {
+    file: driver,
+    find: '{ ...own, after: page.last }',
+    replace: '{ ...own, after: page.last, isCopied: true }',
+  }),
+  'thaw-keeps-epoch': bug('slots', 'a slot that thaws stays in its epoch', probe('thawedSlot'), {
+    file: driver,
+    find: "{ state: 'owned', epoch: epoch + 1, peer: at.groupIdx,",
+    replace: "{ state: 'owned', epoch, peer: at.groupIdx,",
+  }),
+  'activate-without-release': bug('slots', 'a destination takes a slot that was not released to it', probe('thawedSlot'), {
+    file: driver,
+    find: "state: 'dropping', epoch, peer }",
+    replace: "state: 'owned', epoch: epoch + 1, peer: self }",
+  }),
+  'gone-before-dropped': bug('slots', 'a group keeps the keys of a slot that has left', calm, {
+    file: driver,
+    find: "{ row: own, move: 'drop' }",
+    replace: "{ row: { ...own, state: 'gone' }, move: 'drop' }",
+  }),
+} as const satisfies Readonly<Record<string, PlantedBug>>;
