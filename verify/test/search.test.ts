@@ -48,7 +48,9 @@ test('seeds draw every workload, with and without moves, checkpoints and a bare 
 
 test('flags override what a seed draws', () => {
   // The workloads of the bank may add the time of an outage, and slots need several groups.
-  for (const order of ordersOf(20).filter((each) => !/messages$|^archive$|slots$/.test(kindOf(each).workload)))
+  for (const order of ordersOf(20).filter(
+    (each) => !/messages$|^archive$|slots$/.test(kindOf(each).workload),
+  ))
     expect(scenarioOf({ ...order, majority: true, groups: 1, simulatedMs: 700 })).toMatchObject({
       majority: true,
       groups: 1,

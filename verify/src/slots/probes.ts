@@ -24,7 +24,9 @@ const checkOldPlaces = async (move: (cluster: TestCluster) => Promise<unknown>):
     stateMachines: () => [new SlowImports()],
   });
   const propose = (groupIdx: number, epoch: number): Promise<unknown> =>
-    cluster.complete(cluster.node(1).propose(groupIdx, encode(KEY, 'id'), LISTS, { place: { slot: 0, epoch } }));
+    cluster.complete(
+      cluster.node(1).propose(groupIdx, encode(KEY, 'id'), LISTS, { place: { slot: 0, epoch } }),
+    );
   const isRefused = (groupIdx: number, epoch: number): Promise<boolean> =>
     propose(groupIdx, epoch).then(
       () => false,

@@ -14,7 +14,10 @@ const busy = {
 /** The seed draws only the calls, the moves, the faults of clients, the delays, and how far the clocks differ. */
 const calm: BySlots = { by: 'slots', given: { ...busy, faults: false } };
 /** Steps and values arrive late, and leaders change. */
-const shaky: BySlots = { by: 'slots', given: { ...busy, faults: { kinds: ['delay', 'partition', 'pause'], everyMs: 300 } } };
+const shaky: BySlots = {
+  by: 'slots',
+  given: { ...busy, faults: { kinds: ['delay', 'partition', 'pause'], everyMs: 300 } },
+};
 const crashing: BySlots = { by: 'slots', given: { ...busy, faults: { kinds: ['crash'], everyMs: 300 } } };
 
 const table = engine('slots/slot-table');
@@ -31,21 +34,31 @@ export const slotBugs = {
     find: 'return serves && epoch === place.epoch ?',
     replace: 'return isRead || (serves && epoch === place.epoch) ?',
   }),
-  'value-without-epoch': bug('slots', 'a value that was refused runs once its slot has thawed or returned', probe('returnedSlot'), {
-    file: table,
-    find: 'serves && epoch === place.epoch ? undefined',
-    replace: 'serves && epoch >= place.epoch ? undefined',
-  }),
+  'value-without-epoch': bug(
+    'slots',
+    'a value that was refused runs once its slot has thawed or returned',
+    probe('returnedSlot'),
+    {
+      file: table,
+      find: 'serves && epoch === place.epoch ? undefined',
+      replace: 'serves && epoch >= place.epoch ? undefined',
+    },
+  ),
   'late-step-counts': bug('slots', 'a step replaces a row that has changed since it was read', shaky, {
     file: table,
     find: 'row.revision !== (table.get(smId)?.get(slot)?.revision ?? 0)',
     replace: 'row.revision < 0',
   }),
-  'checkpoint-without-slots': bug('slots', 'a replica that loads a checkpoint forgets where the slots are', crashing, {
-    file: engine('execution/replay-state'),
-    find: 'this.#slots = snapshot.slots ?? NO_SLOTS;',
-    replace: 'this.#slots = NO_SLOTS;',
-  }),
+  'checkpoint-without-slots': bug(
+    'slots',
+    'a replica that loads a checkpoint forgets where the slots are',
+    crashing,
+    {
+      file: engine('execution/replay-state'),
+      find: 'this.#slots = snapshot.slots ?? NO_SLOTS;',
+      replace: 'this.#slots = NO_SLOTS;',
+    },
+  ),
   'release-before-copied': bug('slots', 'the source releases a slot after its first page', calm, {
     file: driver,
     find: '{ ...own, after: page.last }',
@@ -56,11 +69,16 @@ export const slotBugs = {
     find: "{ state: 'owned', epoch: epoch + 1, peer: at.groupIdx,",
     replace: "{ state: 'owned', epoch, peer: at.groupIdx,",
   }),
-  'activate-without-release': bug('slots', 'a destination takes a slot that was not released to it', probe('thawedSlot'), {
-    file: driver,
-    find: "state: 'dropping', epoch, peer }",
-    replace: "state: 'owned', epoch: epoch + 1, peer: self }",
-  }),
+  'activate-without-release': bug(
+    'slots',
+    'a destination takes a slot that was not released to it',
+    probe('thawedSlot'),
+    {
+      file: driver,
+      find: "state: 'dropping', epoch, peer }",
+      replace: "state: 'owned', epoch: epoch + 1, peer: self }",
+    },
+  ),
   'gone-before-dropped': bug('slots', 'a group keeps the keys of a slot that has left', calm, {
     file: driver,
     find: "{ row: own, move: 'drop' }",

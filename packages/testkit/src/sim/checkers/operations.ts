@@ -4,7 +4,6 @@
  * within a group.
  */
 
-import { Drops } from './drops.ts';
 import { causesOf, LOADED_CAUSES, nodeOf, otherThan, textOfOperation } from './findings.ts';
 import { violated } from './violation.ts';
 
@@ -99,7 +98,6 @@ export class Operations {
   readonly #proposed = new Map<string, Proposed>();
   /** The values that `Machine`s have executed. Their nonces make them unique. */
   readonly #entries = new Set<string>();
-  readonly #drops = new Drops();
   readonly #orders = new Map<string, number>();
   /** The number of operations in the history that each life of a replica has passed. */
   readonly #progress = new Map<string, number>();
@@ -277,7 +275,6 @@ export class Operations {
     if (this.typed.has(operation.smId ?? 0)) return this.#extendTyped(history, operation);
     const isOfOthers =
       this.hasOtherProposers && !this.#proposed.has(`${operation.groupIdx} ${operation.value}`);
-    this.#drops.executed(operation);
     if (operation.move !== undefined || isOfOthers) return void history.push(operation);
     const proposed = this.#of(operation.groupIdx, operation.value);
     if (proposed.executed !== undefined) {

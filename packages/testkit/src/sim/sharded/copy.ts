@@ -9,7 +9,7 @@ import {
   stepsOfVersion,
   whileReadable,
 } from '@gaios/sm-base/internal';
-import { DROP_ADVICE } from '../checkers/drops.ts';
+import { DROP_ADVICE } from '../cluster/drops.ts';
 import { violated } from '../checkers/violation.ts';
 import type { RealFiles } from '../machine/real-files.ts';
 import type { Instance, Operation } from './history.ts';

@@ -1,7 +1,7 @@
 /** What a run of a sharded service does after its faults, so that the last checks have something to look at. */
 
 import type { SlotRow } from '@gaios/engine/internal';
-import { DROP_ADVICE } from '../checkers/drops.ts';
+import { DROP_ADVICE } from '../cluster/drops.ts';
 import type { PlannedOperation } from '../cluster/clients.ts';
 import type { Phase } from '../cluster/phase.ts';
 import type { SimNode } from '../cluster/sim-node.ts';

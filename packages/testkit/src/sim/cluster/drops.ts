@@ -1,6 +1,6 @@
 /** Finds a class whose drops delete nothing. Its group would go on dropping for ever. */
 
-import { violated } from './violation.ts';
+import { violated } from '../checkers/violation.ts';
 
 /** Far more than a slot of a simulation has keys, beside those of one for each operation. */
 const DROPS_MAX = 100;
