@@ -9,6 +9,7 @@ import { TestCluster } from '@gaios/testkit/cluster';
 import { Node, session, StateMachine, StrictMachine } from 'gaios';
 import { MemoryList } from '@gaios/test-harness/kinds';
 import { text, untext } from '@gaios/test-harness/machines';
+import { Shards } from '@gaios/test-harness/shards';
 
 const EVENTS = [
   ...readFileSync(new URL('../../../docs/reference/events.md', import.meta.url), 'utf8').matchAll(
@@ -44,6 +45,9 @@ class Spread extends StrictMachine {
   notify = this.effect();
 }
 
+const MOVABLE = 4;
+const Movable = Object.assign(class extends Shards {}, { groups: 1 });
+
 const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; called: Set<string> }> => {
   const seen: string[] = [];
   const called = new Set<string>();
@@ -76,7 +80,7 @@ const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; c
   const cluster = new TestCluster({
     voters: 4,
     // A machine without checkpoints would prevent those of group 0.
-    stateMachines: (groupIdx) => (groupIdx === 0 ? [new MemoryList(), new Spread()] : [new Notes()]),
+    stateMachines: (groupIdx) => (groupIdx === 0 ? [new MemoryList(), new Spread(), Object.assign(new Movable(), { smId: MOVABLE })] : [new Notes()]),
   });
   const boot = async (nodeId: number): Promise<void> => {
     const options = {
@@ -176,6 +180,11 @@ const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; c
   }
   await use(make(node, 'allGroups', Spread, { urgent: true }), 'size', limit());
   await use(node, 'perform', Spread, 'notify', () => {}, { concurrency: 1 });
+  await use(node, 'locateSlot', MOVABLE, 7, limit());
+  await use(node, 'read', 0, MOVABLE, 'key', { place: { slot: 7, epoch: 0 }, ...limit() });
+  await use(node, 'showSlots', MOVABLE, limit());
+  await use(node, 'moveSlot', MOVABLE, 7, 1, { pauseMs: 1_000, ...limit() });
+  await use(node, 'spreadSlots', MOVABLE, 2, { dryRun: true, ...limit() });
   const admin = make(node, 'machineAdmin', MemoryList, { groupIdx: 0 });
   await use(admin, 'deadLetters', limit());
   await use(admin, 'dropDeadLetters', [1, 2], limit());

@@ -50,6 +50,7 @@ test('after a first move, a call needs its place, and the group cannot be destro
     [node.propose(0, valueOf(KEY, 2), SHARDS, { place: old }), 'SLOT_MOVED'],
     [node.read(0, SHARDS, KEY, { place: old }), 'SLOT_MOVED'],
     [node.propose(2, valueOf(KEY, 2), SHARDS, { place: old }), 'INVALID_ARGUMENT'],
+    [node.propose(2, valueOf(KEY, 2), SHARDS, { place: null }), 'INVALID_ARGUMENT'],
     [node.destroyGroup(2), 'GROUP_HAS_SLOTS'],
   ].map(([call, code]: [Promise<unknown>, string]) => expect(call).rejects.toMatchObject({ code }));
   await shards.complete(Promise.all(refused));
