@@ -168,11 +168,15 @@ export const runGrowth = async (args: string[]): Promise<number> => {
       say(`| ${[name, ...counts, rateOf(phase).toFixed(2), ...times, failures].join(' | ')} |`);
     }
     const found = { rows: 0, writes: 0 };
-    for (let slot = 0; slot < SLOTS; slot++) {
+    const slots = [...Array(SLOTS).keys()];
+    await inLoops(32, async () => {
+      const slot = slots.pop();
+      if (slot === undefined) return false;
       const own = (await client.stateMachine(ROWS, { slot }).read(slot)) as typeof found;
       found.rows += own.rows;
       found.writes += own.writes;
-    }
+      return true;
+    });
     const written = phases.reduce((sum, { latencies }) => sum + latencies.count, 0);
     const broken = [
       ...(found.rows === rows && found.writes === written

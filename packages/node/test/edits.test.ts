@@ -80,7 +80,10 @@ const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; c
   const cluster = new TestCluster({
     voters: 4,
     // A machine without checkpoints would prevent those of group 0.
-    stateMachines: (groupIdx) => (groupIdx === 0 ? [new MemoryList(), new Spread(), Object.assign(new Movable(), { smId: MOVABLE })] : [new Notes()]),
+    stateMachines: (groupIdx) =>
+      groupIdx === 0
+        ? [new MemoryList(), new Spread(), Object.assign(new Movable(), { smId: MOVABLE })]
+        : [new Notes()],
   });
   const boot = async (nodeId: number): Promise<void> => {
     const options = {
