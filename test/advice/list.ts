@@ -88,6 +88,12 @@ export const ADVICE = {
     file: 'operations/src/console/releases.ts',
     says: 'If that is safe, confirm it',
   },
+  'held release in the console': { file: 'operations/src/console/releases.ts', says: 'Release it' },
+  'transfer in the console': {
+    file: 'operations/src/console/group-commands.ts',
+    says: 'gaios master transfer',
+  },
+  'checkpoint in the console': { file: 'operations/src/console/group-commands.ts', says: 'Make one now' },
   'trial interrupted': { file: 'services/src/machines/trials/local-trial.ts', says: 'repeat the trial with' },
   'trial silent': { file: 'services/src/machines/trials/trial-requests.ts', says: 'has ended for good' },
 
@@ -111,6 +117,7 @@ export const ONLY_SHOW = [
   'machine show',
   'slots show',
   'sql',
+  'log dump',
   'checkpoint verify',
 ];
 

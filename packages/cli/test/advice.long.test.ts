@@ -402,7 +402,7 @@ test('a node that is gone for good is removed, as the console advises', async ()
   let remedy: RegExpExecArray | null = null;
   for (let tries = 0; remedy === null && tries < 500; tries++, await sleep(200)) {
     const overview = await (await fetch(`http://${node(1).adminAddress}/console/overview`)).text();
-    remedy = /"when":"([^"]*)","command":"([^"]*)"/.exec(overview);
+    remedy = /"purpose":"([^"]*)","command":"([^"]*)"/.exec(overview);
   }
   await succeeds(advised('node down', `${remedy?.[1]}: \`${remedy?.[2]}\``));
   await expectHealthy(['first', 'second']);

@@ -55,12 +55,22 @@ test.each(['status', 'ready', 'top', 'member', 'master', 'purge', 'call'])(
       'commander',
       'operations',
       'sm-base',
+      // Only its encryption with a secret. `ws` would be in this list.
+      'transport-ws',
     ]),
 );
 
 test('gaios drain loads only the placement besides', () => {
   const trace = traceOf([GAIOS[1], 'drain', '--help']);
-  expect(packagesIn(trace)).toEqual(['autopilot', 'backups', 'cli', 'commander', 'operations', 'sm-base']);
+  expect(packagesIn(trace)).toEqual([
+    'autopilot',
+    'backups',
+    'cli',
+    'commander',
+    'operations',
+    'sm-base',
+    'transport-ws',
+  ]);
 });
 
 test.each(['serve', 'checkpoint'])('gaios %s does not load age until it is needed', (name) => {

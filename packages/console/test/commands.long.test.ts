@@ -11,6 +11,7 @@ import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
 import { Tree } from '@gaios/test-harness/modules/log/releases';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
+import { advised } from '../../../test/advice/list.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { card, expectText, openConsole, TEST_MS } from './pages.ts';
 
@@ -30,13 +31,20 @@ const start = async (options = {}, more = {}) => {
 const masterOf = (groupIdx = 0) => live.all[0].getMaster(groupIdx);
 const followers = () => [1, 2, 3].filter((id) => id !== masterOf());
 
+const argumentsOf = (offer, command) => {
+  const text = offer.replace(`gaios ${command}`, '`$&`');
+  if (offer.startsWith('Move the master')) return advised('transfer in the console', text);
+  if (offer.startsWith('Make one now')) return advised('checkpoint in the console', text);
+  return offer.startsWith('Release it') ? advised('held release in the console', text) : command.split(' ');
+};
+
 /** Copies a command, and adds what the line beside it asks for. */
 const run = async (offer) => {
   const [, command, hint] = /gaios (.* --admin \d[\d.:]+)(.*)/s.exec(offer);
   const [, whose] = /admin address of (.*?)\./.exec(hint) ?? [];
   const others = live.all.filter(({ nodeId }) => ['every other node', `node ${nodeId}`].includes(whose));
   return gaios([
-    ...command.split(' '),
+    ...argumentsOf(offer, command),
     ...others.flatMap(({ adminAddress }) => ['--admin', adminAddress]),
     ...(hint.includes('--secret-file') ? ['--secret-file', live.secretFile] : []),
   ]);
