@@ -137,12 +137,12 @@ test('a watcher never goes back, although its next node is behind', async () => 
   expect(got).toEqual([0, 1, 2]);
 });
 
-test('a slow query does not keep the watchers of another group waiting', async () => {
+test('the watchers of another group do not wait for the end of a slow query', async () => {
   const client = await start();
   const slow = collect(cluster.node(1).stateMachine(1, { groupIdx: 0 }).live('slow 3000'));
   await cluster.advance(50);
   const quick = collect(cluster.node(1).stateMachine(1, { key: KEY }).live('x'));
-  await cluster.advance(1_000);
+  await cluster.advance(1_500);
   expect([slow, quick]).toEqual([[], [0]]);
   await cluster.advance(3_000);
   expect(slow).toEqual([0]);

@@ -8,7 +8,7 @@ import { Heap, type Clock } from '@gaios/sm-base';
 import type { Due, ServicesContext } from '@gaios/engine/internal';
 
 /** The share of the event loop's time that the live views of a node may take, and the share of one reader's time. */
-export const NODE_SHARE = 0.2;
+const NODE_SHARE = 0.2;
 const READER_SHARE = 0.5;
 /** About what it costs to send an answer, and to take in the watcher's next request, ms. */
 export const ANSWER_MS = 0.05;
