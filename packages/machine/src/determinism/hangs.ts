@@ -1,8 +1,11 @@
 /** Tells which functions cannot hang. They run without a time limit, which would start a thread for each run. */
 
-/** The calls that make the usual keys from texts. Each takes time in proportion to its text. */
+/**
+ * The calls that make the usual keys from texts. Each takes time in proportion to its text. The first argument must be a
+ * literal, since `mails.normalize(mail)` or `_.trim(name)` is not the method of a string.
+ */
 const LINEAR_CALLS =
-  /(?<![\w$.])String\(|\.(?:toLowerCase|toUpperCase|trim|normalize|slice|substring|at)\(|\.split\((?=['"])/g;
+  /(?<![\w$.])String\(|\.(?:toLowerCase|toUpperCase|trim|normalize|slice|substring|at|split)\((?=[)'"]|-?\d)/g;
 
 /** Every loop needs a parenthesis, and every call a parenthesis or a template with a tag. Linear calls do not count. */
 export const callsNothing = (text: string): boolean =>
