@@ -44,6 +44,10 @@ class Counters extends SnapshotStateMachine {
   }
 }
 
+class Ungrouped extends Counters {
+  static override readonly groups = undefined as never;
+}
+
 class Growing extends Counters {
   override execute(value: Uint8Array, { slot, move }: ExecuteContext): unknown {
     if (move === 'import') return this.import(parse(value));
@@ -118,7 +122,7 @@ describe('routing', () => {
       {},
       /Counters \(state machine 1\) has `static groups = 2`, so each operation .* needs its `key`/,
     ],
-    [Counters, { key: 'ann' }, { groups: 1 }, /spread over 2 groups, but `groups` is 1/],
+    [Growing, { key: 'ann' }, { groups: 1 }, /spread over 2 groups, but `groups` is 1/],
     [Counters, { groupIdx: 2 }, {}, /names group 2, but `groups` is 2/],
     [Counters, { key: 7 }, {}, /must be a string/],
     [Growing, { groupIdx: 0 }, {}, /has exportSlot, so each operation of the workload needs its `key`/],
@@ -126,6 +130,17 @@ describe('routing', () => {
     const to = (index: number) => ({ kind: 'propose', smId: 1, values: [bytesOf({ index })], ...target });
     const { failure } = await run(Class, { operation: to }, { faults: false, ...options });
     expect(failure).toMatchObject({ check: 'routing', message: expect.stringMatching(message) });
+  });
+
+  test.each([
+    ['a single group needs no key', Counters, {}, 1],
+    ['a single group takes every key', Counters, { key: 'ann' }, 1],
+    ['a class without groups ignores a key that is no string', Ungrouped, { key: 7 }, 2],
+  ])('%s', async (_, Class, target, groups) => {
+    const to = (index: number) => ({ kind: 'propose', smId: 1, values: [bytesOf({ index })], ...target });
+    const { failure, executed } = await run(Class, { operation: to }, { faults: false, groups });
+    expect(failure).toBeUndefined();
+    expect(executed).toBeGreaterThan(20);
   });
 
   test('a call with groupIdx goes to that group', async () => {

@@ -43,13 +43,17 @@ export class Routes {
   }
 
   groupsOf(smId: number): number {
+    // In a run with a single group, no call can miss the group of its key.
+    if (this.#groupCount === 1 && !this.#movable.has(smId)) return 1;
     return this.#groups.get(smId) ?? this.#groupCount;
   }
 
   /** `drawn`: the group for a call that may go to any. @throws SimViolation */
   of(operation: WorkloadOperation, drawn: number, process: object): Route {
     const { smId, key, groupIdx } = operation;
-    if (key === undefined) return { groupIdx: this.#withoutKey(operation) ?? drawn };
+    // For a class without `static groups`, a `key` that is no string is a note for the workload's own `check`.
+    const isKeyless = key === undefined || (typeof key !== 'string' && !this.#groups.has(smId));
+    if (isKeyless) return { groupIdx: this.#withoutKey(operation) ?? drawn };
     if (typeof key !== 'string' || groupIdx !== undefined)
       violated(
         'routing',
@@ -88,7 +92,7 @@ export class Routes {
         `machine ${smId} has exportSlot, so each operation of the workload needs its \`key\``,
       );
     const groups = this.#groups.get(smId) ?? 1;
-    if (groups > 1 && groupIdx === undefined)
+    if (groups > 1 && this.#groupCount > 1 && groupIdx === undefined)
       violated(
         'routing',
         `machine ${smId} has \`static groups = ${groups}\`, so each operation of the workload needs its \`key\`, or else a \`groupIdx\``,
