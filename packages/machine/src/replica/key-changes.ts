@@ -127,6 +127,27 @@ const givesOtherKeys = (old: Definition, next: Definition, name: string): boolea
   });
 };
 
+const stemOf = (name: string): string => name.replace(/\d+$/, '');
+
+/**
+ * The text of an arrow function, without the numbers that a bundler has given to its parameters. As soon as any module has
+ * a `user` at its top level, `({ user }) => user` becomes `({ user: user2 }) => user2`. The names of fields keep their numbers.
+ */
+const unnumbered = (text: string): string => {
+  const head = text.slice(0, Math.max(0, text.indexOf('=>')));
+  // Within braces, only a name after a colon is not also that of a field.
+  const bound = head.replaceAll(/\{[^{}]*\}/g, (fields) => ` ${fields.match(/:\s*[\w$]+/g)?.join(' ') ?? ''} `);
+  const parameters = new Set(bound.match(/[\w$]+/g));
+  // Parameters that differ only in their numbers must stay apart.
+  const all = head.match(/[\w$]+(?![\w$:])/g) ?? [];
+  if (new Set(all.map(stemOf)).size < all.length) return text;
+  return text
+    .replaceAll(/(?<![\w$.'"])[a-z_$][\w$]*(?![\w$:])/gi, (name) =>
+      parameters.has(name) ? stemOf(name) : name,
+    )
+    .replaceAll(/([{,]\s*)([\w$]+):\s*\2(?=\s*[,}=])/g, '$1$2');
+};
+
 /** The verdicts so far, by the old and the new class. Each group asks for them, and so does each status. */
 const verdicts = new WeakMap<object, WeakMap<object, readonly string[]>>();
 
@@ -137,7 +158,8 @@ export const changedKeys = (old: Definition, next: Definition): string | undefin
   const hasChanged = (name: string): boolean => {
     const before = old.keyFunctions.get(name);
     if (before === undefined) return false;
-    return before.text !== next.keyFunctions.get(name)!.text || givesOtherKeys(old, next, name);
+    const { text } = next.keyFunctions.get(name)!;
+    return unnumbered(before.text) !== unnumbered(text) || givesOtherKeys(old, next, name);
   };
   const names = known.get(next.machine.constructor) ?? [...next.keyFunctions.keys()].filter(hasChanged);
   verdicts.set(old.machine.constructor, known.set(next.machine.constructor, names));

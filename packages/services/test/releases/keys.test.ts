@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { replicaOf, StrictMachine, unchecked } from '@gaios/machine';
 import { changedKeys } from '@gaios/machine/internal';
 import { z } from 'zod';
-import { fleets, release } from './fleet.ts';
+import { asClasses, fleets, release } from './fleet.ts';
 
 const start = fleets();
 
@@ -67,6 +67,21 @@ test.each([
   ['gets a limit', order(z.string()), order(z.string().max(5)), false],
 ])('a schema that %s', (_, before, after, isChanged) => {
   const [old, next] = [before, after].map((schema) => replicaOf(new (shop(schema))()).definition);
+  expect(changedKeys(old, next) !== undefined).toBe(isChanged);
+});
+
+test.each([
+  ['({user})=>user', '({user:user2})=>user2', false],
+  ['({user:user2})=>`user:${user2}`', '({user:user3})=>`user:${user3}`', false],
+  ['({shop,user=""},at)=>shop+user', '({shop,user:user2=""},at2)=>shop+user2', false],
+  ['order=>order.user', 'order2=>order2.user', false],
+  // Samples have the same text in each field, so only the function's text shows these changes.
+  ['({user1})=>user1', '({user2})=>user2', true],
+  ['({user1:user12})=>user12', '({user2:user22})=>user22', true],
+  ['({user1:a,user2:a2})=>a', '({user1:a,user2:a2})=>a2', true],
+  ['user2=>user2.user', 'user2=>user2.user2', true],
+])('a bundler may number the parameters, but not the fields: %s and %s', (before, after, isChanged) => {
+  const [old, next] = [before, after].map((key) => replicaOf(asClasses(carts(key))()[0]).definition);
   expect(changedKeys(old, next) !== undefined).toBe(isChanged);
 });
 
