@@ -10,6 +10,13 @@ const OUTAGES: ReadonlySet<unknown> = new Set([
   'NO_QUORUM',
   'TIMEOUT',
   'OVERLOADED',
+  'GROUP_STALLED',
+  'GROUP_STOPPED',
+  'NOT_A_MEMBER',
+  'NOT_DEPLOYED',
+  'NOT_EXECUTED',
+  'OUTCOME_UNKNOWN',
+  'NO_SPACE',
   // Sockets, DNS and `fetch`.
   'ECONNREFUSED',
   'ECONNRESET',

@@ -33,6 +33,8 @@ const event = { value: { event: { amount: 7 } } };
 test.each([
   ['authenticate', 'says so', new GaiosError('UNAVAILABLE', 'in private')],
   ['authenticate', 'cannot connect', new TypeError('fetch failed', { cause: withCode('ECONNREFUSED') })],
+  ['authenticate', 'calls a stalled machine', new GaiosError('GROUP_STALLED', 'in private')],
+  ['authenticate', 'calls a machine on full disks', new GaiosError('NO_SPACE', 'in private')],
   ['authenticate', 'gets no keys from jose', withCode('ERR_JOSE_GENERIC')],
   ['authorize', 'says so', new GaiosError('UNAVAILABLE', 'in private')],
 ])('a watcher outlasts an outage in which %s %s', async (name, _, error) => {
