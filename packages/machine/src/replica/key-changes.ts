@@ -136,7 +136,10 @@ const stemOf = (name: string): string => name.replace(/\d+$/, '');
 const unnumbered = (text: string): string => {
   const head = text.slice(0, Math.max(0, text.indexOf('=>')));
   // Within braces, only a name after a colon is not also that of a field.
-  const bound = head.replaceAll(/\{[^{}]*\}/g, (fields) => ` ${fields.match(/:\s*[\w$]+/g)?.join(' ') ?? ''} `);
+  const bound = head.replaceAll(
+    /\{[^{}]*\}/g,
+    (fields) => ` ${fields.match(/:\s*[\w$]+/g)?.join(' ') ?? ''} `,
+  );
   const parameters = new Set(bound.match(/[\w$]+/g));
   // Parameters that differ only in their numbers must stay apart.
   const all = head.match(/[\w$]+(?![\w$:])/g) ?? [];
