@@ -30,7 +30,7 @@ export const API_PAGES = [
             ),
           },
           ...words(
-            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions SlotReport',
+            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions SlotMove SlotReport SlotConflict',
           ),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],

@@ -70,7 +70,7 @@ export const describe = ({ groupIdx, condition, master, lag }: Cell): string => 
   const facts = [
     master === 0 ? 'no master' : condition === 'x' ? 'no quorum' : `master is node ${master}`,
     condition === '-' && 'not running on this node',
-    condition === '!' && 'stalled on another node',
+    condition === '!' && 'a member is stalled',
     lag > 0 && condition !== '!' && `a member is ${counted(lag, 'instance')} behind`,
   ];
   return `Group ${groupIdx}: ${facts.filter(Boolean).join(', ')}`;

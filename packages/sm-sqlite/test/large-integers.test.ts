@@ -75,7 +75,7 @@ test('a plain step reads the rows of a checkpoint as it did in the release that 
   }
   const users = bench.keep(new Migrated({ directory: bench.folder() }));
   old.lockCheckpointState(0, 1);
-  const { directory, files } = old.getCheckpointState(0);
+  const { directory, files } = await old.getCheckpointState(0);
   await users.loadCheckpointState(0, directory, files, 1);
   old.unlockCheckpointState(0);
   expect(seen.at(-1)).toBe(Number(ID));

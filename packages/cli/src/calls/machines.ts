@@ -62,7 +62,7 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
       (each) => each?.derivesKey,
     );
     if (asked.groups !== undefined && (key ?? group) === undefined && !mayDerive)
-      throw usage(`machine ${machine} is spread over ${asked.groups} groups: choose one with --key`);
+      throw usage(`machine ${machine} is spread over several groups: choose one with --key`);
     return { path: `${path}/${encodeURIComponent(name)}`, query: { key, groups, groupIdx: group } };
   };
   return { members, groups: asked.groups, offersWatch, requestFor };
@@ -100,7 +100,7 @@ const oneOf = (all: readonly ListedMachine[], wanted: string, groupIdx?: number)
   if (first !== undefined)
     throw usage(`several machines have the class ${wanted}; name one of ${texts.join(', ')}`);
   throw new CliError(
-    `there is no typed machine ${wanted}; the typed machines are ${texts.join(', ') || 'none'}. This command cannot call a StateMachine`,
+    `there is no typed machine ${wanted}; the typed machines are ${texts.join(', ') || 'none'}. Only \`gaios call\` and \`gaios watch\` reach a StateMachine, by its id`,
     {
       code: 'UNKNOWN_STATE_MACHINE',
     },

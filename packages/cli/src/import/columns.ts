@@ -126,7 +126,11 @@ export class Columns {
       return schema ? this.#branches(schema === true ? {} : schema) : [];
     });
     if (schemas.length === 0) {
-      const advice = `To leave this column out, add --ignore '${name}'`;
+      // Its only field may hold all rows, as in {"products": […]}.
+      const advice =
+        row.names.length === 1
+          ? 'If that field holds the rows, save only its array as the file'
+          : `To leave this column out, add --ignore '${name}'`;
       throw new BadLine(
         row,
         `the command has no field '${name}'; it has ${this.#fields.join(', ')}. ${advice}`,

@@ -181,7 +181,7 @@ describe('gaios call', () => {
     [['../x', 'balance'], 1, 'there is no typed machine ../x'],
     [[1, 'append', '1234567890123456789'], 1, 'would become'],
     [[1, 'entries', '--group', 7], 1, 'UNKNOWN_GROUP'],
-    [['wallet', 'balance'], 2, 'spread over 2 groups: choose one with --key'],
+    [['wallet', 'balance'], 2, 'spread over several groups: choose one with --key'],
     [[1, 'entries', '--key', 'a'], 2, '--key also needs --groups'],
     [[1, 'entries', '--key', 'a', '--group', 1], 2, 'either --key or --group'],
     [[1, 'entries', '--groups', 1], 2, '--groups needs --key'],

@@ -389,8 +389,8 @@ const masterOf = (group: OperatedGroup): number =>
 
 const conditionOf = (group: GroupHealth): Condition => {
   if (isOut(group)) return 'x';
-  if (!runs(group)) return '-';
-  return group.stall === undefined ? '+' : '!';
+  if (group.stall !== undefined) return '!';
+  return runs(group) ? '+' : '-';
 };
 
 const gridOf = (groups: readonly GroupHealth[]): Grid => {

@@ -1,13 +1,7 @@
 /** Lets calls over HTTP follow their slots. Their callers keep no routes, so the node does. */
 
-import {
-  Call,
-  Signals,
-  SlotRoutes,
-  type AttemptOptions,
-  type MachineService,
-  type SlotLocation,
-} from '@gaios/machine/caller';
+import { Signals, type AttemptOptions, type MachineService, type SlotLocation } from '@gaios/machine/caller';
+import { Call, SlotRoutes } from '@gaios/machine/internal';
 import type { Clock, SlotPlace } from '@gaios/sm-base';
 import type { HttpTarget } from './http-target.ts';
 

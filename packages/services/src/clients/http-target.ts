@@ -98,7 +98,7 @@ export const targetOf = async (
   const isKeyless =
     declared !== undefined && name !== undefined && (key ?? groupIdx ?? slotText) === undefined;
   if (isKeyless && (name === 'watch' || !backend.derivesKeys(id)))
-    throw invalid(`machine ${smId} is spread over ${declared} groups, so a call needs the parameter key`);
+    throw invalid(`machine ${smId} is spread over several groups, so a call needs the parameter key`);
   const groups =
     count === undefined
       ? ((hasKey ? declared : undefined) ?? 0)
