@@ -13,7 +13,7 @@ const RELATIVE_IMPORT = /(?:\bfrom |\bimport |\bimport\()['"](\.[^'"\n]+)['"]/g;
 const USES_META = /^(?!\s*(?:\*|\/[*/])).*\bimport\.meta\b(?!\.url\)\('[@a-z])/m;
 const ONLY_TYPES = /^export \{\};$/m;
 /** A second file costs an installation more than the source map of so little code costs a start. */
-const SMALL_LENGTH = 5_000;
+const SMALL_LENGTH = 6_000;
 
 /** The file that marks a package whose build is bundled already (bundle-in-place.mjs). */
 export const BUNDLED = 'dist/.bundled';
@@ -53,6 +53,7 @@ export const bundle = async (modules, dist, entries) => {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, codeOf(file));
     writeFileSync(`${file}.map`, byFile.get(file).map);
+    if (codeOf(file).length < SMALL_LENGTH) inlineMap(file);
   }
   const plugin = {
     name: 'modules',

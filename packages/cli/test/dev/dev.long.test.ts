@@ -148,7 +148,7 @@ test('a command that stalls its group is dropped, and a real version beside its 
     /^error: group 0 is stalled: .* \(machines\.ts:10:\d+\)\n/,
   );
   expect(await project.edit(`${code}\n`)).toContain(
-    'Machine 1 cannot execute bug("boom") [version 1], so that command and its later ones were dropped',
+    "Machine 1 cannot execute bug('boom') [version 1], so that command and its later ones were dropped",
   );
   expect(await money.pay(1)).toBe(101);
 
