@@ -128,7 +128,7 @@ export const callerBugs = {
   'key-makes-room': bug('keys', 'a full table forgets keys', onSqlite, {
     file: KEYS,
     find: 'expire(store, answers(store), nowMs,',
-    replace: 'expire(store, answers(store), isFull(store, header, subject) ? Infinity : nowMs,',
+    replace: 'expire(store, answers(store), isFull(usage, header) ? Infinity : nowMs,',
   }),
   'owner-not-in-snapshot': bug(
     'callers',

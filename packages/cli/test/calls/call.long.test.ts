@@ -374,8 +374,11 @@ describe('gaios watch', () => {
       if (Date.now() >= expiresMs) refuse();
       return { subject: 'ann', expiresMs };
     };
+    class OpenJournal extends Journal {
+      static unfilteredWatch = true;
+    }
     const node = await runAlone({
-      stateMachines: () => [new Journal()],
+      stateMachines: () => [new OpenJournal()],
       clients: { address: '127.0.0.1:0', authenticate },
     });
     const { ended, said } = await watch(['1', '--count', '1', '--token-file', file('jwt', 'first')], {
@@ -384,7 +387,7 @@ describe('gaios watch', () => {
     await refused;
     file('jwt', 'second');
     expect(said.err).toContain('expired');
-    await node.machine(Journal).append('later');
+    await node.machine(OpenJournal).append('later');
     expect(await ended).toMatchObject({ code: 0, out: '"later"\n' });
   });
 });
