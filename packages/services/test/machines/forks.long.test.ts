@@ -76,7 +76,7 @@ describe('a difference', () => {
     await done(at(2).pay(100));
     await cluster.advance(10_000);
     expect(forks()).toEqual(everywhere('1 split serves,2 split serves,3 split serves'));
-    expect(await done(at(3).balance())).toBe(1_897);
+    expect(await done(at(3).balance({ consistency: 'local' }))).toBe(1_897);
     await resolve(3, [1, 2]);
     expect([forks(), balances()]).toEqual([NONE, [1_897, 1_897, 1_897]]);
   });
