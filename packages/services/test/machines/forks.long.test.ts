@@ -67,7 +67,7 @@ describe('a difference', () => {
     expect(forks()).toEqual(NONE);
   });
 
-  test('without a majority stops nobody, until the others take the state of one', async () => {
+  test('without a majority stops no replica, until the others take the state of one', async () => {
     const classOf = (nodeId) =>
       class extends Wallet {
         fee = () => nodeId;
