@@ -207,8 +207,10 @@ describe.each(strictKinds)('%s', (_kind, Numbers) => {
     },
   );
 
-  test('in production, state in another field is reported within ten seconds of making a difference', async () => {
-    const Shop = classWith((machine) => machine.put('seen', machine.cache.set(machine.cache.size, 1).size));
+  test('in production, state in a variable is reported within ten seconds of making a difference', async () => {
+    const counts = new WeakMap();
+    const next = (machine) => counts.set(machine, (counts.get(machine) ?? 0) + 1).get(machine);
+    const Shop = classWith((machine) => machine.put('seen', next(machine)));
     const run = await start(Shop, production);
     const { cluster, done } = run;
     await done(run.list.order());
