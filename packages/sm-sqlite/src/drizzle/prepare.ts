@@ -62,9 +62,8 @@ export const preparerOfDialect = (dialect: MachineDialect): Prepare =>
         const parameters = valuesOfInputs(inputs, count, values);
         if (isPlain || isInOldEntry(dialect)) return statement[end](parameters);
         // The function may test its arguments, so only the values themselves give the right query.
-        return build(...values)
-          .prepare()
-          [end]({} as never);
+        const built = build(...values).prepare();
+        return built[end]({} as never);
       };
     return { run: runner('run'), get: runner('get'), all: runner('all') };
   }) as Prepare;
