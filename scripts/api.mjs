@@ -1,5 +1,5 @@
 /**
- * Rewrites `api/`, the report of everything that the published packages export: one file for each entry. With `--check`
+ * Rewrites `api/`, the report of everything that the published packages export: one file for each public entry. With `--check`
  * it writes nothing, and fails if a file is out of date. It always fails if a user could not name a type. Needs a build.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,8 +15,8 @@ const folder = join(root, 'api');
 /** `@gaios/testkit/sim` is reported in `@gaios.testkit.sim.txt`. */
 const fileOf = (entry) => `${entry.replaceAll('/', '.')}.txt`;
 const files = declarationFiles();
-// A package that has only an `internal` entry is a part of `gaios`, whose reports show what users get of it.
-const entries = new Map([...files].filter(([entry]) => files.has(entry.replace(/\/internal$/, ''))));
+// An `internal` entry promises nothing. What users get of it through another entry is in that entry's report.
+const entries = new Map([...files].filter(([entry]) => !entry.endsWith('/internal')));
 const wanted = new Map([...apiReports(entries)].map(([entry, report]) => [fileOf(entry), report]));
 
 const present = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith('.txt')) : [];
