@@ -1,24 +1,30 @@
 /** Every planted bug still fits the sources that it quotes. verify/test/planted.long.test.ts also type-checks the bugs. */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { mutatedTexts } from '../../verify/src/hunt/bundle.ts';
-import { ROOT } from '../../verify/src/mutation/loader.ts';
-import { bugNames, bugOf, withoutAssertions } from '../../verify/src/planted/bugs.ts';
+import { modelMutations } from '../../verify/src/cli/model-bugs.ts';
+import { misquotes, outdated, OUTDATED_ADVICE } from '../../verify/src/hunt/quotes.ts';
+import { bugNames, withoutAssertions } from '../../verify/src/planted/bugs.ts';
 
-test.each(bugNames)('%s still applies', (name) => {
-  const { change, detectors } = bugOf(name);
-  for (const { find, replace } of change) expect(replace).not.toBe(find);
-  try {
-    mutatedTexts([...change, ...withoutAssertions]);
-  } catch (cause) {
-    const advice = `Search verify/src/planted for that name, and update its "find" and its "replace". Each "find" must match once. Then run: npm run planted -- --only ${name}`;
-    throw new Error(`The planted bug ${name} no longer fits the source. ${advice}`, { cause });
-  }
-  const missing = detectors
-    .flatMap((each) => (each.by === 'transcript' ? `packages/testkit/scenarios/${each.name}.txt` : []))
-    .filter((path) => !existsSync(join(ROOT, path)))
-    .map((path) => `${path} is gone. Name another detector for ${name} in verify/src/planted.`);
-  expect(missing).toEqual([]);
+test(`every planted bug fits its source. If not: ${OUTDATED_ADVICE}`, () => {
+  expect(outdated(bugNames)).toEqual([]);
+});
+
+test('the changes of `pnpm model --plant` fit their sources', () => {
+  expect(Object.values(modelMutations).flatMap(misquotes)).toEqual([]);
+});
+
+const [fitting] = withoutAssertions;
+
+test.each([
+  [
+    { file: 'packages/core/src/none.ts' },
+    `is gone, and had "${fitting.find}". Apart from white space, it is in ${fitting.file}.`,
+  ],
+  [{ file: 'packages/core/src/index.ts' }, `it is in ${fitting.file}.`],
+  [{ find: fitting.find.replace(' ', '\n') }, `it is in ${fitting.file}.`],
+  [{ find: 'no such text' }, 'no longer has "no such text". No source has it.'],
+  [{ find: 'this.state' }, 'times. Quote more of it.'],
+  [{ replace: fitting.find }, 'is replaced by itself.'],
+])('a quote with %j is reported', (change, message) => {
+  expect(misquotes([{ ...fitting, ...change }])).toEqual([expect.stringContaining(message)]);
 });

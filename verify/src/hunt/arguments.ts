@@ -7,12 +7,14 @@ export const usage = `pnpm planted             plants every bug and shows what f
   --only NAME            only this bug; may be given several times
   --sample               only bugs that are found within seconds
   --share K/N            only every N-th bug, from number K on; K counts modulo N, so it may be the number of a build
+  --check                only check that the quoted source is still there, which takes seconds
   --list                 list all bugs: name, rule and what it does
   --jobs J               processes (default: one per core)
   --help                 show this text`;
 
 export interface Arguments {
   readonly names: readonly BugName[];
+  readonly check: boolean;
   readonly list: boolean;
   readonly help: boolean;
   readonly jobs: number | undefined;
@@ -26,19 +28,20 @@ export const parseArguments = (args: readonly string[]): Arguments => {
       only: { type: 'string', multiple: true },
       sample: { type: 'boolean', default: false },
       share: { type: 'string' },
+      check: { type: 'boolean', default: false },
       list: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
       jobs: { type: 'string' },
     },
   });
-  const { only, sample, share, list, help } = values;
+  const { only, sample, share, check, list, help } = values;
   if (only !== undefined && sample) throw new RangeError('say one of --only and --sample');
   const jobs = values.jobs === undefined ? undefined : Number(values.jobs);
   if (jobs !== undefined && (!Number.isSafeInteger(jobs) || jobs < 1)) {
     throw new RangeError(`--jobs ${values.jobs} is not a count`);
   }
   const names = only === undefined ? namesOf(sample) : only.map(nameOf);
-  return { names: share === undefined ? names : shareOf(names, share), list, help, jobs };
+  return { names: share === undefined ? names : shareOf(names, share), check, list, help, jobs };
 };
 
 /** Neighbours in the list cost about the same, so shares take turns. */

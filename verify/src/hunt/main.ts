@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { parseArguments, usage, type Arguments } from './arguments.ts';
 import { bugOf, type BugName } from '../planted/bugs.ts';
 import { ProbeProcess } from './probe-process.ts';
+import { outdated, OUTDATED_ADVICE } from './quotes.ts';
 import { lineOf, summaryOf } from './report.ts';
 import { judge, type Verdict } from './verdict.ts';
 
@@ -30,7 +31,16 @@ const judgeAll = async (
   return verdicts;
 };
 
-const run = async ({ names, jobs }: Arguments): Promise<boolean> => {
+const run = async ({ names, check, jobs }: Arguments): Promise<boolean> => {
+  const problems = outdated(names);
+  if (problems.length > 0) {
+    say([...problems, '', OUTDATED_ADVICE].join('\n'));
+    return false;
+  }
+  if (check) {
+    say(`planted bugs that fit their sources: ${names.length} of ${names.length}`);
+    return true;
+  }
   const startMs = performance.now();
   const verdicts = await judgeAll(names, jobs ?? availableParallelism(), (verdict) => say(lineOf(verdict)));
   say(summaryOf(verdicts, (performance.now() - startMs) / 1000));
