@@ -37,6 +37,7 @@ import { baselineLines, machineText, toJson, toMarkdown, toText, type Report } f
 import { compareShops, shopRows } from './shop/run.ts';
 import { runStart } from './start/run.ts';
 import { runThreads } from './threads/run.ts';
+import { runWide } from './wide/run.ts';
 import { runZones } from './zones/run.ts';
 
 /** Grows during a step, so that a run that ends early has something to report. */
@@ -169,6 +170,7 @@ const main = async (): Promise<number> => {
     process.stdout.write(`${usage}\n`);
     return 0;
   }
+  if (process.argv[2] === 'wide') return runWide(process.argv.slice(3));
   if (process.argv[2] === 'meter') return runMeter(process.argv.slice(3));
   if (process.argv[2] === 'capacity') return runCapacity(process.argv.slice(3)).then(() => 0);
   if (process.argv[2] === 'overload') return runOverload(process.argv.slice(3));

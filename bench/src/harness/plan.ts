@@ -120,6 +120,9 @@ Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
   --restate-node PROGRAM  http: Node 22 or later for Restate's SDK; default: this Node
   --phxpaxos PROGRAM  cluster; a driver of your own, as described in bench/README.md
   --redisraft MODULE  kv
+pnpm bench wide [--only ROW] [--seed TEXT] [--rounds 3] [--cpu] [--quick] [--json FILE] [--markdown] [--cpu-prof FOLDER] [--dir FOLDER]
+  Each feature through each interface, at two sizes, with the worst ratio first. --cpu judges by CPU time, for a busy computer.
+  Peers: --redis PROGRAM, --bullmq FOLDER, --sqlite3 PROGRAM.
 pnpm bench meter [--only ROW] [--against VERSION] [--alone] [--turns 120] [--quick] [--cpu-prof FOLDER] [--dir FOLDER]
   The CPU time and the allocated bytes of one call, beside the last release. --only and --against may be repeated.
 pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
@@ -202,7 +205,7 @@ const peersBySuite: Partial<Record<Suite, readonly Peer[]>> = {
   jobs: ['bullmq', 'redis'],
   http: ['restate', 'restate-node'],
 };
-const peerFlags = Object.fromEntries(peerNames.map((peer) => [peer, { type: 'string' }])) as Record<
+export const peerFlags = Object.fromEntries(peerNames.map((peer) => [peer, { type: 'string' }])) as Record<
   Peer,
   { type: 'string' }
 >;

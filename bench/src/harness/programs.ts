@@ -18,6 +18,7 @@ const peerRows = {
     packages: ['@restatedev/restate-server', '@restatedev/restatectl', '@restatedev/restate-sdk'],
   },
   'restate-node': { takes: 'PROGRAM', packages: [] },
+  sqlite3: { takes: 'PROGRAM', packages: [] },
   phxpaxos: { takes: 'PROGRAM', packages: [] },
   redisraft: { takes: 'MODULE', packages: [] },
 } as const;

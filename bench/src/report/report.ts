@@ -84,7 +84,7 @@ const ratioCellsOf = ({
 };
 
 /** Aligns the columns. With an `edge`, the result is a markdown table. */
-const table = (rows: readonly (readonly string[])[], edge: string): string[] => {
+export const table = (rows: readonly (readonly string[])[], edge: string): string[] => {
   const [head = []] = rows;
   const widths = head.map((_, at) => Math.max(...rows.map((row) => (row[at] ?? '').length)));
   const lineOf = (row: readonly string[]): string =>

@@ -1,0 +1,38 @@
+/** The process of one row, so that no row meets the heap or the compiled code of another. */
+
+import type { Peers } from '../harness/programs.ts';
+import { serveChild } from '../harness/serve-child.ts';
+import { rowsOf, type Prepare } from './row.ts';
+import { runTrial, type Trial } from './trial.ts';
+import { FACTOR, type Measured } from './verdict.ts';
+
+export interface Order {
+  readonly file: string;
+  readonly id: string;
+  readonly rounds: number;
+  /** A tenth of the sizes, and no warm-up. */
+  readonly quick: boolean;
+  readonly seed: string;
+  readonly peers: Peers;
+  readonly parentFolder: string;
+}
+
+const measure = async ({ file, id, rounds, quick, seed, peers, parentFolder }: Order): Promise<Measured> => {
+  const row = (await rowsOf(file)).find((each) => each.id === id)!;
+  const baseline = row.baselines.find(({ needs = [] }) => needs.every((peer) => peer in peers));
+  const size = quick ? Math.ceil(row.size / FACTOR) : row.size;
+  const trial = (prepare: Prepare, factor: number, round: number): Promise<Trial> =>
+    runTrial(prepare, { size: size * factor, seed: `${seed}/${round}`, peers, parentFolder });
+  const [usual, large, theirs]: [Trial[], Trial[], Trial[]] = [[], [], []];
+  if (!quick) await trial(row.prepare, 1, -1);
+  for (let round = 0; round < rounds; round++) {
+    // The large size comes first: cold code would make the usual size look slow, and so hide growth.
+    large.push(await trial(row.prepare, FACTOR, round));
+    usual.push(await trial(row.prepare, 1, round));
+    if (baseline !== undefined) theirs.push(await trial(baseline.prepare, FACTOR, round));
+  }
+  const { item, isBackground = false } = row;
+  return { id, item, size, isBackground, baseline: baseline?.name ?? '', usual, large, theirs };
+};
+
+serveChild({ measure });

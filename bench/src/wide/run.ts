@@ -1,0 +1,91 @@
+/** `bench wide`: each feature through each of its interfaces, at two sizes and beside a baseline, in one table. */
+
+import { randomInt } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { Child, profiled } from '../harness/child.ts';
+import { isMeant, peerFlags, positive } from '../harness/plan.ts';
+import { peerNames, peersOf } from '../harness/programs.ts';
+import { makeFolder } from '../harness/work-dir.ts';
+import { describeMachine } from '../report/machine.ts';
+import { machineText } from '../report/report.ts';
+import type { Order } from './row-child.ts';
+import { rowFiles, rowsOf } from './row.ts';
+import { tableOf } from './table.ts';
+import { lineOf, worstFirst, type Measured, type WideLine } from './verdict.ts';
+
+/** Only detects hangs. */
+const ROUND_MS = 180_000;
+
+const say = (line: string): boolean => process.stderr.write(`${line}\n`);
+
+const selected = async (only: readonly string[]): Promise<Pick<Order, 'file' | 'id'>[]> => {
+  const all = [];
+  for (const file of rowFiles()) for (const { id } of await rowsOf(file)) all.push({ file, id });
+  const rows = all.filter(({ id }) => only.some((part) => isMeant(id, part)));
+  if (rows.length > 0) return rows;
+  throw new RangeError(
+    `no row is selected: --only takes a part of one of these names:\n${all.map(({ id }) => id).join('\n')}`,
+  );
+};
+
+const measure = async (order: Order, cpuProfiles: string | undefined): Promise<Measured> => {
+  const flags = ['--expose-gc', ...profiled(cpuProfiles && join(cpuProfiles, order.id.replaceAll('/', '-')))];
+  const child = new Child(new URL('row-child.js', import.meta.url), order.id, flags);
+  try {
+    return await child.ask<Measured>('measure', order, order.rounds * ROUND_MS);
+  } finally {
+    await child.stop();
+  }
+};
+
+/** Resolves with the exit code. */
+export const runWide = async (args: readonly string[]): Promise<number> => {
+  const { values } = parseArgs({
+    args: [...args],
+    options: {
+      only: { type: 'string', multiple: true, default: [''] },
+      quick: { type: 'boolean', default: false },
+      seed: { type: 'string', default: String(randomInt(1e6)) },
+      rounds: { type: 'string' },
+      cpu: { type: 'boolean', default: false },
+      json: { type: 'string' },
+      markdown: { type: 'boolean', default: false },
+      'cpu-prof': { type: 'string' },
+      dir: { type: 'string', default: tmpdir() },
+      ...peerFlags,
+    },
+  });
+  const { quick, seed } = values;
+  const rounds = Math.ceil(positive('rounds', values.rounds, quick ? 1 : 3));
+  const peers = peersOf(peerNames, values, process.env);
+  const rows = await selected(values.only);
+  const machine = describeMachine(values.dir);
+  const common = { rounds, quick, seed, peers, parentFolder: makeFolder(resolve(values.dir)) };
+  process.stdout.write(`${machineText(machine)}, --seed ${seed}\n\n`);
+
+  const trials: Measured[] = [];
+  const failures: Record<string, string> = {};
+  let lines: WideLine[] = [];
+  for (const [at, row] of rows.entries()) {
+    const startMs = performance.now();
+    try {
+      const measured = await measure({ ...common, ...row }, values['cpu-prof']);
+      const line = lineOf(measured, values.cpu ? 'cpu' : 'elapsed');
+      trials.push(measured);
+      lines = worstFirst([...lines, quick ? { ...line, faults: [] } : line]);
+      say(`${at + 1}/${rows.length} ${row.id}: ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
+    } catch (error) {
+      failures[row.id] = (error as Error).message;
+      say(`${row.id} has failed, and has no figures. ${failures[row.id]}`);
+    }
+    if (values.json !== undefined)
+      writeFileSync(values.json, `${JSON.stringify({ machine, seed, lines, failures, trials }, null, 2)}\n`);
+  }
+  process.stdout.write(`${tableOf(lines, values.markdown)}\n`);
+  const failed = Object.keys(failures);
+  if (failed.length > 0) process.stdout.write(`\nThese rows have failed: ${failed.join(', ')}\n`);
+  return lines.some(({ faults }) => faults.length > 0) ? 1 : failed.length > 0 ? 2 : 0;
+};

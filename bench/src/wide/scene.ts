@@ -1,0 +1,97 @@
+/** What one trial of a row works with: its size, its random inputs, a folder, and all that it has started. */
+
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { commandOf } from '../harness/builds.ts';
+import type { Peers } from '../harness/programs.ts';
+import { makeFolder, removeFolder } from '../harness/work-dir.ts';
+
+export interface Setting {
+  readonly size: number;
+  /** Scenes with the same seed draw the same inputs. */
+  readonly seed: string;
+  readonly peers: Peers;
+  readonly parentFolder: string;
+}
+
+export class Scene {
+  readonly size: number;
+  readonly peers: Peers;
+  readonly #folder: string;
+  readonly #cleanUps: (() => unknown)[] = [];
+  readonly #pids: number[] = [];
+  #random: number;
+
+  constructor({ size, seed, peers, parentFolder }: Setting) {
+    this.size = size;
+    this.peers = peers;
+    this.#folder = makeFolder(parentFolder);
+    this.#random = createHash('sha256').update(seed).digest().readInt32LE() || 1;
+  }
+
+  /** The other processes whose CPU time counts. */
+  get pids(): readonly number[] {
+    return this.#pids;
+  }
+
+  /** A path in the scene's folder, which is removed afterwards. */
+  path(...names: string[]): string {
+    return join(this.#folder, ...names);
+  }
+
+  /** A random integer from 0 to `bound - 1` (xorshift32). */
+  below(bound: number): number {
+    this.#random ^= this.#random << 13;
+    this.#random ^= this.#random >>> 17;
+    this.#random ^= this.#random << 5;
+    return Math.floor(((this.#random >>> 0) / 2 ** 32) * bound);
+  }
+
+  /** Random lower-case letters. */
+  text(length: number): string {
+    const letters = Buffer.allocUnsafe(length);
+    for (let at = 0; at < length; at++) letters[at] = 97 + this.below(26);
+    return letters.toString('latin1');
+  }
+
+  /** Runs after the trial, the last one first. */
+  defer(cleanUp: () => unknown): void {
+    this.#cleanUps.push(cleanUp);
+  }
+
+  /** Counts the CPU time of servers, and stops them after the trial. That of `exec` and `gaios` counts by itself. */
+  adopt(servers: { readonly pids: readonly number[]; stop(): Promise<void> }): void {
+    this.#pids.push(...servers.pids);
+    this.defer(() => servers.stop());
+  }
+
+  /** Runs a program in the scene's folder. Resolves with its output, and rejects unless it exits with 0. */
+  async exec(program: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<string> {
+    const options = { cwd: this.#folder, env: { ...process.env, ...variables }, maxBuffer: 2 ** 28 };
+    return (await promisify(execFile)(program, args, options)).stdout;
+  }
+
+  gaios(args: readonly string[], variables?: NodeJS.ProcessEnv): Promise<string> {
+    return this.exec(process.execPath, [commandOf({ name: 'Gaios' }), ...args], variables);
+  }
+
+  async close(): Promise<void> {
+    for (const cleanUp of this.#cleanUps.toReversed()) await cleanUp();
+    await removeFolder(this.#folder);
+  }
+}
+
+/** Makes `count` calls, of which `callers` are under way at a time. */
+export const inFlight = async (
+  count: number,
+  callers: number,
+  call: (at: number, caller: number) => unknown,
+): Promise<void> => {
+  let next = 0;
+  const loop = async (_: unknown, caller: number): Promise<void> => {
+    while (next < count) await call(next++, caller);
+  };
+  await Promise.all(Array.from({ length: callers }, loop));
+};
