@@ -1646,8 +1646,8 @@ export namespace gaios {
             /** Heartbeat wireVersion. */
             wireVersion: number;
 
-            /** Heartbeat failedTrials. */
-            failedTrials: number;
+            /** Heartbeat failedChecks. */
+            failedChecks: number;
 
             /** Heartbeat sqliteVersion. */
             sqliteVersion: number;
@@ -1709,8 +1709,8 @@ export namespace gaios {
                 /** Heartbeat wireVersion */
                 wireVersion?: number;
 
-                /** Heartbeat failedTrials */
-                failedTrials?: number;
+                /** Heartbeat failedChecks */
+                failedChecks?: number;
 
                 /** Heartbeat sqliteVersion */
                 sqliteVersion?: number;

@@ -4109,7 +4109,7 @@ export const gaios = $root.gaios = (() => {
              * @property {Array.<number>} [slowHashes] Heartbeat slowHashes
              * @property {number} [firstHashes] Heartbeat firstHashes
              * @property {number} [wireVersion] Heartbeat wireVersion
-             * @property {number} [failedTrials] Heartbeat failedTrials
+             * @property {number} [failedChecks] Heartbeat failedChecks
              * @property {number} [sqliteVersion] Heartbeat sqliteVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -4233,12 +4233,12 @@ export const gaios = $root.gaios = (() => {
             Heartbeat.prototype.wireVersion = 0;
 
             /**
-             * Heartbeat failedTrials.
-             * @member {number} failedTrials
+             * Heartbeat failedChecks.
+             * @member {number} failedChecks
              * @memberof gaios.v1.Heartbeat
              * @instance
              */
-            Heartbeat.prototype.failedTrials = 0;
+            Heartbeat.prototype.failedChecks = 0;
 
             /**
              * Heartbeat sqliteVersion.
@@ -4286,8 +4286,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.firstHashes);
                 if (message.wireVersion != null && $Object.hasOwnProperty.call(message, "wireVersion") && message.wireVersion !== 0)
                     writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.wireVersion);
-                if (message.failedTrials != null && $Object.hasOwnProperty.call(message, "failedTrials") && message.failedTrials !== 0)
-                    writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.failedTrials);
+                if (message.failedChecks != null && $Object.hasOwnProperty.call(message, "failedChecks") && message.failedChecks !== 0)
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.failedChecks);
                 if (message.sqliteVersion != null && $Object.hasOwnProperty.call(message, "sqliteVersion") && message.sqliteVersion !== 0)
                     writer.uint32(/* id 14, wireType 0 =*/112).uint32(message.sqliteVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -4447,9 +4447,9 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.failedTrials = value;
+                                message.failedChecks = value;
                             else
-                                delete message.failedTrials;
+                                delete message.failedChecks;
                             continue;
                         }
                     case 14: {

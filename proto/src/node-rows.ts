@@ -106,7 +106,7 @@ const pairSpecs: Specs<PairMessageMap> = {
     flowVersion: counterIfAny,
     slowHashes: { decode: (smIds) => (smIds.length === 0 ? undefined : smIds) },
     firstHashes: counterIfAny,
-    failedTrials: counterIfAny,
+    failedChecks: counterIfAny,
     sqliteVersion: counterIfAny,
     wireVersion: counterIfAny,
   },

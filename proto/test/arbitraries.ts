@@ -165,7 +165,7 @@ const byPairKind: { readonly [K in PairMessageKind]: Arbitrary<PairMessageMap[K]
     flowVersion: boot,
     slowHashes: fc.array(boot, { minLength: 1, maxLength: 3 }),
     firstHashes: boot,
-    failedTrials: boot,
+    failedChecks: boot,
     sqliteVersion: boot,
     wireVersion: boot,
   }),

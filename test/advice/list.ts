@@ -44,7 +44,7 @@ export const ADVICE = {
     says: 'passes, and repeat the change',
   },
   'added at another address': { file: 'config-sm/src/operations.ts', says: 'is already a learner' },
-  'still a member elsewhere': { file: 'engine/src/directory/rollout.ts', says: 'gaios drain' },
+  'still a member elsewhere': { file: 'engine/src/directory/all-groups.ts', says: 'gaios drain' },
   'node down': { file: 'operations/src/console/health.ts', says: 'is gone for good' },
   'node down, and others have room': { file: health, says: 'name all other nodes in --admin' },
   'node down, and none has room': { file: health, says: 'with the same id and address on an empty folder' },
@@ -63,7 +63,7 @@ export const ADVICE = {
     says: 'its members cannot change',
   },
   'not bootstrapped, so still a member': {
-    file: 'engine/src/directory/rollout.ts',
+    file: 'engine/src/directory/all-groups.ts',
     says: 'since the group is not bootstrapped yet',
   },
 
@@ -75,7 +75,7 @@ export const ADVICE = {
     file: 'engine/src/audits/bytes/state-rounds.ts',
     says: 'make the hash faster',
   },
-  'handler given up': { file: 'services/src/skips/gate.ts', says: 'gaios machine skip' },
+  'handler given up': { file: 'services/src/skips/skip-filter.ts', says: 'gaios machine skip' },
   'handler refused': { file: 'machine/src/replica/skips.ts', says: 'an operator has refused its calls' },
 
   // Versions and releases

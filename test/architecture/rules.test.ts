@@ -52,7 +52,7 @@ const broken: readonly (readonly [string, Sources])[] = [
   [SHORT, runtime(`salt.copy(bytes, at);`)],
   [MEMBERS, { 'packages/operations/src/purge/x.ts': `f(groups.at(0).view.configuration);` }],
   [MEMBERS, { 'packages/backups/src/backups/x.ts': `f(runtime.liveness.nodeIds);` }],
-  [MEMBERS, { 'packages/engine/src/directory/rollout.ts': `api.showMembership(0);` }],
+  [MEMBERS, { 'packages/engine/src/directory/all-groups.ts': `api.showMembership(0);` }],
   [GATE, runtime(`class X { a() { mayDelete(); } #b() { this.#group.replica.truncate(1); } }`)],
   [GATE, checkpoint(`const x = () => store.files.remove(path);`)],
   [GATE, { 'packages/sm-sqlite/src/x.ts': 'rmSync(path);' }],

@@ -466,7 +466,7 @@ export const checkpointsUseTheirPorts: Rule = ({ files }) =>
     ]);
 
 const NEEDS_MEMBERS =
-  /^packages\/(operations\/src\/purge\/|backups\/src\/backups\/|engine\/src\/directory\/(rollout|leaving)\.ts)/;
+  /^packages\/(operations\/src\/purge\/|backups\/src\/backups\/|engine\/src\/directory\/(all-groups|leaving)\.ts)/;
 const VIEWS_OF_MEMBERS = [
   'view.configuration',
   'machine.configuration',

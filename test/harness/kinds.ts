@@ -106,7 +106,7 @@ export const start = async (Class, { node, ...options } = {}, where?) => {
 export const range = (count) => Array.from({ length: count }, (_, i) => i);
 
 /** For a promise that a test settles. */
-export const gate = () => {
+export const latch = () => {
   let open;
   const opened = new Promise((resolve) => (open = resolve));
   return { open, opened };

@@ -97,7 +97,7 @@ test.each([
 test('a throttled leader with the highest priority gives up, too, once its own calls fail', async () => {
   const world = drawWorld(40_135);
   const preferred = world.trouble.nodeId;
-  // So few calls never wait in the line, which would be another reason to give up.
+  // So few calls never wait in the admission queue, which would be another reason to give up.
   const few = { action: 'node.propose', pace: 'loops', count: 6, everyMs: 2_000, timeoutMs: 2_000 };
   const workloads = [{ ...world.callers[0].workloads[0], ...few }];
   const callers = [preferred, 2].map((nodeId) => ({ nodeId, workloads }));

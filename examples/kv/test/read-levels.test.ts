@@ -118,9 +118,9 @@ describe('a session', () => {
   );
 
   test('with another gid of the group is refused at the first read', async () => {
-    service.node.readFault = () => new GaiosError('FOREIGN_SESSION', 'another life of the group');
+    service.node.readFault = () => new GaiosError('FOREIGN_SESSION', 'another incarnation of the group');
     await says('GAIOS.READLEVEL session 0=7:1', '+OK');
-    await says('GET k', '-ERR another life of the group; nothing was executed');
+    await says('GET k', '-ERR another incarnation of the group; nothing was executed');
     expect(levels()).toEqual([{ level: 'session', gid: 7, groupIdx: 0, instanceId: 1 }]);
   });
 

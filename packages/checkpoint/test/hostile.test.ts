@@ -135,7 +135,7 @@ describe('a manifest', () => {
     ['with a machine behind the framework', { ...honest, machines: [{ smId: 1, instanceId: 499 }] }],
     ['with a file that belongs to no state machine', { ...honest, machines: [] }],
     ['without the framework', { ...honest, files: honest.files.slice(1), bytesTotal: 20_000 }],
-    ['of another life of the group', { ...honest, gid: 78 }],
+    ['of another incarnation of the group', { ...honest, gid: 78 }],
     ['of another group', { ...honest, groupIdx: 9 }],
   ];
   test.each(cases)('%s is refused', async (_name, manifest) => {

@@ -93,7 +93,7 @@ describe('a transfer', () => {
     await expectInstalled(world);
   });
 
-  test('is not sent to another life of the group', async () => {
+  test('is not sent to another incarnation of the group', async () => {
     const world = new World();
     await pair(world);
     world.node(1).gid = 78;

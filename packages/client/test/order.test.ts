@@ -56,7 +56,7 @@ const start = async (options = {}) => {
   return { leader, client, slow, rows, jobs };
 };
 
-/** Makes the next calls of a client wait in the line for two seconds. Resolves with a function that waits for the end. */
+/** Makes the next calls of a client wait in the admission queue for two seconds. Resolves with a function that waits for the end. */
 const makeBusy = async (slow, options) => {
   const propose = (given) => Array.from({ length: 40 }, () => slow.propose(Buffer.from(''), given));
   const first = Promise.allSettled(propose(options));
@@ -68,7 +68,7 @@ const makeBusy = async (slow, options) => {
 
 const outcomeOf = (call) => cluster.complete(call.then(() => 'executed').catch(({ outcome }) => outcome));
 
-test('a cancelled command is dropped from the line, and the view after it needs no entry', async () => {
+test('a cancelled command is dropped from the admission queue, and the view after it needs no entry', async () => {
   const { leader, slow, rows } = await start();
   const stop = await makeBusy(slow);
   expect(await outcomeOf(rows.add('счёт', { signal: signalAfter(20) }))).toBe('unknown');
@@ -276,7 +276,7 @@ test.each(['cancelled', 'invalid'])(
     cluster.network.setBehaviour({ delayMs: [10, 10] });
     validate = (value) => (value === 'invalid' ? { issues: [{ message: 'it is invalid' }] } : { value });
     costMs = 0;
-    // These fill the log just before the burst arrives, so the cancellation finds its command in the line.
+    // These fill the log just before the burst arrives, so the cancellation finds its command in the admission queue.
     const others = sleep(99).then(() =>
       Promise.all(Array.from({ length: 100 }, () => leader.propose(0, Buffer.from(''), 1))),
     );

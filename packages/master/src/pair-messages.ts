@@ -26,8 +26,8 @@ export interface PairMessageMap {
     readonly slowHashes?: readonly number[] | undefined;
     /** In how many groups the sender is about to take a first hash, which may block it. Absent: 0. Since 0.11.0. */
     readonly firstHashes?: number | undefined;
-    /** The number of the sender's groups whose `stateHash` has thrown ever since their trial. */
-    readonly failedTrials?: number | undefined;
+    /** The number of the sender's groups whose `stateHash` has thrown ever since their startup check. */
+    readonly failedChecks?: number | undefined;
     /** The version of the sender's SQLite, as in 3_045_001 for 3.45.1. Absent before 0.12.0. */
     readonly sqliteVersion?: number | undefined;
     /** The sender's newest wire version. Absent: 1. It is repeated here, since a user's transport has no handshake of ours. */

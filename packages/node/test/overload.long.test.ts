@@ -300,7 +300,7 @@ describe('beside a minute of patient work', () => {
     expect(await timeOf(() => urgent.propose(VALUE))).toBeLessThan(600);
   });
 
-  test('new clients that give up opening their sessions do not hold up the line', async () => {
+  test('new clients that give up opening their sessions do not hold up the admission queue', async () => {
     await saturate(1);
     const urgent = cluster.leaderOf(0)!.machine(Lease, { urgent: true });
     await timeOf(() => urgent.renew());

@@ -1,14 +1,14 @@
 /**
- * Decides which waiting calls are refused (docs/internals/subsystems.md, "Overload"). The calls wait in a line before a
+ * Decides which waiting calls are refused (docs/internals/subsystems.md, "Overload"). The calls wait in an admission queue before a
  * *stage* that cannot give them back, such as the log.
  *
- * Invariant: a call is refused for its wait only while the line *stands*, and only if its caller would probably not get the
+ * Invariant: a call is refused for its wait only while the queue is *overloaded*, and only if its caller would probably not get the
  * result. A long delay alone refuses nothing, and neither does a pause.
  */
 
-/** The last part of a call's time is its reserve. The line stands once a call is answered only within its reserve. */
+/** The last part of a call's time is its reserve. The queue is overloaded once a call is answered only within its reserve. */
 const RESERVE_SHARE = 1 / 3;
-/** The line also stands once this many callers in a row have left while the stage had their calls. */
+/** The queue is also overloaded once this many callers in a row have left while the stage had their calls. */
 const LEAVERS_MIN = 4;
 
 export interface Waiter {
@@ -20,7 +20,7 @@ export interface Waiter {
 
 export class LoadShedder {
   /** The stage answers calls, but so late that their callers give up. */
-  stands = false;
+  isOverloaded = false;
   /** How long the stage took for the last call. */
   delayMs = 0;
   /** How much work the stage may hold under overload. */
@@ -42,7 +42,8 @@ export class LoadShedder {
     this.delayMs = nowMs - enteredMs;
     if (!this.isMoving(call, nowMs)) this.#resumedMs = nowMs;
     this.#answeredMs = nowMs;
-    this.stands ||= nowMs - Math.max(call.startMs, this.#resumedMs) > (1 - RESERVE_SHARE) * call.timeoutMs;
+    this.isOverloaded ||=
+      nowMs - Math.max(call.startMs, this.#resumedMs) > (1 - RESERVE_SHARE) * call.timeoutMs;
   }
 
   /** A caller has got its answer. */
@@ -58,13 +59,13 @@ export class LoadShedder {
     if (nowMs > this.#leftMs) this.#leavers++;
     this.#leftMs = nowMs;
     if (this.#leavers < LEAVERS_MIN || nowMs - startMs < this.backlogMs) return;
-    this.stands = true;
+    this.isOverloaded = true;
     this.#leavingBeforeMs = (startMs + nowMs) / 2;
   }
 
-  /** The line is empty and the stage has room, so the overload is over. */
+  /** The queue is empty and the stage has room, so the overload is over. */
   reset(): void {
-    this.stands = false;
+    this.isOverloaded = false;
     this.#leavingBeforeMs = -Infinity;
   }
 
@@ -75,7 +76,7 @@ export class LoadShedder {
 
   /** Whether a call's turn has come too late. */
   isLate({ startMs, timeoutMs, mayLeave }: Waiter, nowMs: number): boolean {
-    if (!this.stands) return false;
+    if (!this.isOverloaded) return false;
     if (mayLeave === true && startMs < this.#leavingBeforeMs) return true;
     const reserveMs = Math.max(
       Math.min(RESERVE_SHARE * timeoutMs, 2 * (this.delayMs + this.backlogMs)),

@@ -9,13 +9,13 @@ const busy = (timeoutMs = 1400) => {
   return throttle;
 };
 
-test('while the line stands, the limit is about the work of an eighth of a second, and is forgotten later', () => {
+test('while the queue is overloaded, the limit is about the work of an eighth of a second, and is forgotten later', () => {
   expect([1000, 10_000].map((nowMs) => busy().limit(nowMs))).toEqual([27, 64]);
 });
 
 test('while callers get their answers with time to spare, the limit is about the work of a second', () => {
   const throttle = busy(2000);
-  expect([throttle.stands, throttle.limit(1000)]).toEqual([false, 114]);
+  expect([throttle.isOverloaded, throttle.limit(1000)]).toEqual([false, 114]);
 });
 
 test('a fixed delay does not lower the limit, however long it is', () => {
@@ -30,7 +30,7 @@ test('a fixed delay does not lower the limit, however long it is', () => {
   ]);
 });
 
-test('a call is late only for its own time, and only while the line stands', () => {
+test('a call is late only for its own time, and only while the queue is overloaded', () => {
   const call = { startMs: 0, timeoutMs: 9000 };
   expect([6000, 8000].map((nowMs) => busy().isLate(call, nowMs))).toEqual([false, true]);
   expect(busy(60_000).isLate(call, 8000)).toBe(false);
@@ -63,7 +63,7 @@ test('callers that leave affect only those without a timeout, and only if they l
 test('a refusal halves the limit once for all calls that were under way', () => {
   const throttle = busy(2000);
   for (const count of [100, 101, 102]) throttle.refused({ enteredMs: 900, count }, 1000);
-  expect([throttle.stands, throttle.limit(1000)]).toEqual([true, 50]);
+  expect([throttle.isOverloaded, throttle.limit(1000)]).toEqual([true, 50]);
 });
 
 test('soon after a refusal, a long delay lowers the limit; later it counts as a longer route', () => {

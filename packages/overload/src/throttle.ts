@@ -4,7 +4,7 @@
  *
  * The limit follows the delay, as the window of FAST TCP does. The delay has a fixed part, such as the round trips and the
  * disks, and only the rest counts as queueing. Delays alone cannot prove that holding back helps. So the limit is tight only
- * while the line stands, that is, while callers would give up anyway.
+ * while the queue is overloaded, that is, while callers would give up anyway.
  */
 
 import { LoadShedder, type Waiter } from './load-shedder.ts';
@@ -40,7 +40,7 @@ export class Throttle extends LoadShedder {
   }
 
   /**
-   * Whether the stage may have `count` calls with this one. Until the line stands, the limit is a mere precaution, which must not
+   * Whether the stage may have `count` calls with this one. Until the queue is overloaded, the limit is a mere precaution, which must not
    * cost a call its last chance. So a call also enters if it has no time for three more rounds.
    *
    * A round takes the fixed delay. It also takes at least as long as the stage has been silent, since the last answer may have
@@ -51,7 +51,7 @@ export class Throttle extends LoadShedder {
    */
   admits(call: Waiter, count: number, nowMs: number, silentSinceMs = nowMs): boolean {
     if (count <= this.limit(nowMs)) return true;
-    if (this.stands) return false;
+    if (this.isOverloaded) return false;
     const leftMs = call.startMs + call.timeoutMs - nowMs;
     return (
       leftMs < ROUNDS_LEFT * this.#fixedMs ||
@@ -76,11 +76,11 @@ export class Throttle extends LoadShedder {
       enteredMs,
       nowMs,
     );
-    const { delayMs, stands } = this;
+    const { delayMs, isOverloaded } = this;
     this.#fixedMs = isFixed ? delayMs : Math.min(delayMs, this.#fixedMs);
     this.#service.answered(passage, delayMs, delayMs > this.#targetMs(call));
     const targetMs = this.#targetMs(call);
-    const growth = Math.min(stands ? 2 : GROWTH_MAX, targetMs / delayMs);
+    const growth = Math.min(isOverloaded ? 2 : GROWTH_MAX, targetMs / delayMs);
     // The root lets a newcomer win its share from those that fill the stage already.
     const limit = Math.ceil(count * growth + Math.sqrt(count));
     if (growth >= 1 && limit < this.limit(nowMs)) return;
@@ -90,19 +90,19 @@ export class Throttle extends LoadShedder {
 
   /** The delay up to which the limit grows. Under overload, a call that has bypassed the queue must not excuse it. */
   #targetMs(call: Waiter): number {
-    const fixedMs = this.stands ? this.#fixedMs : Math.max(this.#fixedMs, this.#service.ms);
-    return fixedMs + Math.max(fixedMs, this.stands ? this.queueTargetMs(call) : 4 * this.backlogMs);
+    const fixedMs = this.isOverloaded ? this.#fixedMs : Math.max(this.#fixedMs, this.#service.ms);
+    return fixedMs + Math.max(fixedMs, this.isOverloaded ? this.queueTargetMs(call) : 4 * this.backlogMs);
   }
 
   /** The stage has refused a call for its wait. That proves a queue, so the limit is halved, as TCP's window is after a loss. */
   refused({ count }: Passage, nowMs: number): void {
-    this.stands = true;
+    this.isOverloaded = true;
     this.#refusedMs = nowMs;
     this.#limit = Math.min(this.#limit, Math.max(FEW_CALLS, Math.ceil(count / 2)));
   }
 
-  /** The line is empty. Forgets the overload, unless the stage is still full with its `count` calls. */
+  /** The queue is empty. Forgets the overload, unless the stage is still full with its `count` calls. */
   relax(count: number, nowMs: number): void {
-    if (this.stands && count < this.limit(nowMs)) this.reset();
+    if (this.isOverloaded && count < this.limit(nowMs)) this.reset();
   }
 }

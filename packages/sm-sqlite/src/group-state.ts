@@ -27,7 +27,7 @@ import { roomIn } from './base/room.ts';
 import { CommitTimer } from './database/commit-timer.ts';
 import { CHECKPOINT_FILE, MachineFolder, removeDatabase, syncPath } from './database/folder.ts';
 import { lockFile, type LockFile } from './database/lock-file.ts';
-import { ReaderGate } from './database/reader-gate.ts';
+import { ReaderAdmission } from './database/reader-admission.ts';
 import { prepareIncoming, type Received } from './checkpoints/installing.ts';
 import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
 import { Pin } from './checkpoints/pin.ts';
@@ -35,7 +35,7 @@ import { DatabaseFile } from './database/database-file.ts';
 import { cacheBytesOf, shareCache } from './database/page-caches.ts';
 import { contains, type Position } from './database/position.ts';
 import type { Transactions } from './database/transactions.ts';
-import { bytesToExecute, FORGETS_STATISTICS } from './database/trial.ts';
+import { bytesToExecute, FORGETS_STATISTICS } from './database/dry-run.ts';
 import { rebuild, shrinksQuickly } from './purge/shrinking.ts';
 import { Zeroing } from './purge/zeroing.ts';
 import type { StrictBatches } from './sql/strict-batches.ts';
@@ -68,9 +68,9 @@ export class GroupState {
   #generation: number;
   #connection: Connection;
   #file: DatabaseFile;
-  /** The lock file and the gate for readers. Both exist only if readers share the database. */
+  /** The lock file and the admission of readers. Both exist only if readers share the database. */
   readonly #lock: LockFile | undefined;
-  #gate: ReaderGate | undefined;
+  #admission: ReaderAdmission | undefined;
   /** The state for the next copy, and that of a copy for which `removeCopy` was not called yet. */
   #pin: Pin | undefined;
   #copied: Pin | undefined;
@@ -115,7 +115,7 @@ export class GroupState {
       const path = this.#folder.state(this.#generation);
       this.#connection = this.#open(path, options);
       this.#file = new DatabaseFile(this.#connection.raw, path, options.settings);
-      this.#gate = this.#gateTo(path);
+      this.#admission = this.#admissionTo(path);
     } catch (error) {
       this.#lock?.close();
       throw toGaiosError(error, 'STORAGE_IO', { ...options.owner, path: this.#folder.path });
@@ -183,8 +183,8 @@ export class GroupState {
     this.#unfit = undefined;
   }
 
-  get gate(): ReaderGate | undefined {
-    return this.#gate;
+  get admission(): ReaderAdmission | undefined {
+    return this.#admission;
   }
 
   get batches(): StrictBatches {
@@ -388,7 +388,7 @@ export class GroupState {
   /** Runs `body` after all earlier exclusive work, and admits no reader meanwhile. */
   #exclusively<T>(body: () => Promise<T>): Promise<T> {
     const shut = (isShut: boolean): void => {
-      if (this.#gate !== undefined) this.#gate.isShut = isShut;
+      if (this.#admission !== undefined) this.#admission.isShut = isShut;
     };
     shut(true);
     const done = this.#exclusive.then(() => {
@@ -414,15 +414,15 @@ export class GroupState {
       if (this.#connection.raw.open) await removeDatabase(path).catch(() => undefined);
       throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner, path });
     }
-    const old = { generation: this.#generation, file: this.#file, gate: this.#gate };
+    const old = { generation: this.#generation, file: this.#file, admission: this.#admission };
     this.#connection = connection;
     this.#nextVersion = undefined;
     this.#file = new DatabaseFile(connection.raw, path, this.#options.settings);
-    this.#gate = this.#gateTo(path);
+    this.#admission = this.#admissionTo(path);
     this.#releasePin();
     this.#generation = generation;
     this.#endScans();
-    old.gate?.close();
+    old.admission?.close();
     old.file.close();
     await removeDatabase(folder.state(old.generation)).catch(() => undefined);
   }
@@ -464,7 +464,7 @@ export class GroupState {
   #purging(body: () => Promise<void>): Promise<void> {
     return this.#exclusively(async () => {
       try {
-        await this.#gate?.clear();
+        await this.#admission?.clear();
         await body();
         // A power failure must not bring back an earlier database, or that of a group that has left.
         for (const path of [this.#folder.path, dirname(this.#folder.path)]) syncPathNow(path);
@@ -558,17 +558,17 @@ export class GroupState {
     this.#closing.abort(new GaiosError('STORAGE_CLOSED', 'the state machine is closed'));
     this.#endScans();
     this.#endWait();
-    this.#gate?.close();
+    this.#admission?.close();
     this.#releasePin();
     this.#copied?.release();
     this.#file.close();
     this.#lock?.close();
   }
 
-  #gateTo(path: string): ReaderGate | undefined {
+  #admissionTo(path: string): ReaderAdmission | undefined {
     const { isShared, owner, settings } = this.#options;
     if (isShared !== true) return undefined;
-    return new ReaderGate({
+    return new ReaderAdmission({
       path,
       owner,
       settings,
@@ -591,11 +591,11 @@ export class GroupState {
     const { transactions } = connection.writes;
     transactions.isSmall = () => this.#file.hasSmallWal;
     transactions.aroundCommit = (commit) => {
-      this.#file.committing(this.#gate?.hasReaders === true);
+      this.#file.committing(this.#admission?.hasReaders === true);
       commit();
       transactions.redo.allow(cacheBytesOf(options.settings));
       this.#file.committed(this.isDiskFull);
-      this.#gate?.committed();
+      this.#admission?.committed();
     };
     return connection;
   }

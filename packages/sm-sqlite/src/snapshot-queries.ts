@@ -6,7 +6,7 @@ import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 
 import { codeOf, messageOf, toGaiosError } from './base/errors.ts';
 import { openSnapshot } from './database/connection.ts';
-import type { ReaderSource } from './database/reader-gate.ts';
+import type { ReaderSource } from './database/reader-admission.ts';
 import { headOf, splitStatements } from './sql/tokens.ts';
 
 /** What each cell counts towards `bytesMax`, besides its text or bytes. */

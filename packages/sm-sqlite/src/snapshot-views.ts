@@ -8,7 +8,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { codeOf, isSignOfDamage, toGaiosError } from './base/errors.ts';
 import type { Migration, ReadDatabase } from './base/machine-database.ts';
 import { readSnapshot } from './database/connection.ts';
-import type { ReaderSource } from './database/reader-gate.ts';
+import type { ReaderSource } from './database/reader-admission.ts';
 import { StrictSqliteMachine } from './strict-sqlite-machine.ts';
 
 /** Takes the place of the object that a node runs, which shares its database with the classes of releases. */

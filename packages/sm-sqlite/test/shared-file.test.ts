@@ -14,7 +14,7 @@ followFakeTimers();
 const { unchecked } = await import('../../node/src/index.ts');
 const { READER_GRACE_MS } = await import('../src/base/settings.ts');
 const { openSnapshot } = await import('../src/database/connection.ts');
-const { walBytesOf } = await import('../src/database/reader-gate.ts');
+const { walBytesOf } = await import('../src/database/reader-admission.ts');
 const { StrictSqliteMachine } = await import('../src/index.ts');
 const { snapshotViews } = await import('../src/snapshot-views.ts');
 const { at, Bench, failureOf } = await import('./support/numbers.ts');

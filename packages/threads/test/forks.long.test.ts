@@ -64,7 +64,7 @@ test.each([
   180_000,
 );
 
-test('a database with equal rows passes its trial, whatever its own hash says', async () => {
+test('a database with equal rows passes its startup check, whatever its own hash says', async () => {
   const start = await clusterOf(3, 5_000);
   const [first] = await Promise.all([1, 2, 3].map((nodeId) => start(nodeId, { fee: 1 })));
   await first.propose(0, Uint8Array.of(1), AUDITED);

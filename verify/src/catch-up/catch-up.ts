@@ -118,12 +118,12 @@ export const catchUp = async (seed: number): Promise<CatchUpReport> => {
     node: { tuning: drawn.tuning },
   });
   cluster.network.setBehaviour({ delayMs: drawn.delayMs });
-  const trial = new Trial(cluster, drawn.groups);
-  const learnedPerSecond = await trial.measure();
-  return { seed, groups: drawn.groups, learnedPerSecond, ...(await trial.join(learnedPerSecond / 2)) };
+  const measurement = new Measurement(cluster, drawn.groups);
+  const learnedPerSecond = await measurement.measure();
+  return { seed, groups: drawn.groups, learnedPerSecond, ...(await measurement.join(learnedPerSecond / 2)) };
 };
 
-class Trial {
+class Measurement {
   readonly #cluster: TestCluster;
   readonly #groups: readonly number[];
   readonly #installed: number[];

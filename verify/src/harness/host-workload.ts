@@ -71,7 +71,7 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
   }
 
   /**
-   * Whether the error is a refusal that the manual allows. The load is light, so only faults can cause a line. Whether the
+   * Whether the error is a refusal that the manual allows. The load is light, so only faults can cause a queue. Whether the
    * call's time was nearly up is checked where it is made (refusals.ts).
    */
   protected isJustified(error: CallError): boolean {

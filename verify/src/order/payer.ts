@@ -35,7 +35,7 @@ export interface PayerParts {
   readonly thinkMs: number;
   readonly count: (what: string) => void;
   readonly tell: (text: string) => void;
-  /** In a run without faults: how long a cancellation may take to reach the line, ms. */
+  /** In a run without faults: how long a cancellation may take to reach the admission queue, ms. */
   readonly cancelMs: number | undefined;
 }
 
@@ -121,14 +121,14 @@ export class Payer {
     return command.outcome;
   }
 
-  /** An urgent command passes the line, but not the log. So a cancelled command that runs after it was still in the line. */
+  /** An urgent command passes the admission queue, but not the log. So a cancelled command that runs after it was still in the admission queue. */
   #watchCancellation(id: string): void {
     const { clock, checker, cancelMs } = this.#parts;
     if (cancelMs === undefined) return;
     const probe = (): Promise<void> =>
       this.#ledger(FIRST_LEDGER, true)
         .pay(`probe ${id}`, PATIENT)
-        .then(() => checker.forbid(id, 'it had been cancelled while it waited in the line'));
+        .then(() => checker.forbid(id, 'it had been cancelled while it waited in the admission queue'));
     clock.setTimer(cancelMs, () => void probe().catch(() => {}));
   }
 

@@ -101,7 +101,7 @@ export const orderProbes = {
             .catch(() => {});
       };
       propose('early');
-      // Once the node knows what the values cost, it keeps the next ones in the line.
+      // Once the node knows what the values cost, it keeps the next ones in the admission queue.
       await cluster.advance(0.8 * VALUES * COST_MS);
       propose('late');
       await cluster.advance(COST_MS);

@@ -102,7 +102,7 @@ export const forkBugs = {
   ),
   'ready-before-compared': bug(
     'a node is ready before it has been compared',
-    [engine('audits/round-schedule'), 'if (replayTo > 0) this.beginTrial(0);', ''],
+    [engine('audits/round-schedule'), 'if (replayTo > 0) this.beginCheck(0);', ''],
     'changedCode',
   ),
   'reload-from-any-node': bug(
@@ -192,19 +192,19 @@ export const forkBugs = {
     'outvotedHash',
   ),
   'own-snapshot-not-checked': bug(
-    'code that cannot load its own snapshot passes its trial',
-    [engine('audits/bytes/snapshot-trial'), 'hash !== before.hash &&', "hash === '' &&"],
+    'code that cannot load its own snapshot passes its startup check',
+    [engine('audits/bytes/snapshot-check'), 'hash !== before.hash &&', "hash === '' &&"],
     'ownSnapshot',
   ),
   'single-node-not-tried': bug(
     'a single node does not load its own snapshot',
-    [engine('audits/bytes/state-trial'), 'if (hasTime) for (', 'if (!hasTime) for ('],
+    [engine('audits/bytes/startup-check'), 'if (hasTime) for (', 'if (!hasTime) for ('],
     'ownSnapshotAlone',
   ),
   'throwing-hash-passes': bug(
-    'a hash that throws passes the trial',
+    'a hash that throws passes the startup check',
     [
-      engine('audits/bytes/state-trial'),
+      engine('audits/bytes/startup-check'),
       'if (isWanted()) this.#setThrowing(',
       'if (!isWanted()) this.#setThrowing(',
     ],

@@ -364,7 +364,7 @@ export const readBugs = {
   },
   'session-of-another-life': {
     rule: 'reads',
-    does: 'a session read is answered by another life of the group',
+    does: 'a session read is answered by another incarnation of the group',
     change: [
       {
         file: engine('api/consistency'),

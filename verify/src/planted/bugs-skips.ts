@@ -48,12 +48,12 @@ export const skipBugs = {
   },
   'loading-replica-distrusts-disk': bug(
     'a replica that waits for the state of a lost member waits for ever',
-    [skips('gate'), "error, 'sound')", "error, 'suspect')"],
+    [skips('skip-filter'), "error, 'sound')", "error, 'suspect')"],
     'skipFinishedAndLost',
   ),
   'skip-leaves-replica-loading': bug(
     'a replica goes on waiting for the state of a lost member after the handler was skipped or retried',
-    [skips('gate'), 'this.machine.group.cancelWait(loading.error);', ''],
+    [skips('skip-filter'), 'this.machine.group.cancelWait(loading.error);', ''],
     'skipLoadedAndRetried',
   ),
   'earlier-process-ignored': bug(

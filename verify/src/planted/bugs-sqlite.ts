@@ -76,7 +76,7 @@ export const sqliteBugs = {
   'reader-before-commit': {
     rule: 'transactions',
     does: 'a reader misses the batches that wait for their commit',
-    change: [{ file: sqlite('database/reader-gate'), find: 'commit();', replace: '' }],
+    change: [{ file: sqlite('database/reader-admission'), find: 'commit();', replace: '' }],
     detectors: [probe('sharedCommit')],
   },
   'keys-stay-on': {

@@ -10,7 +10,7 @@ import { InvariantViolation, isSameAddress } from '@gaios/sm-base';
 import { vacatedAddress } from '@gaios/sm-base/internal';
 import { haveSameIds, roundMs, sentence, validMs } from './context.ts';
 import { Cluster, type Facts, type GroupFacts } from './facts.ts';
-import { whyHeld } from './gates.ts';
+import { whyHeld } from './permits.ts';
 import { idsOf } from './led-groups.ts';
 import { plan, type Plan, type Step } from './policy.ts';
 import type { Roster } from './roster.ts';
@@ -150,9 +150,12 @@ export class Coordinator {
 
   #laterGroups({ nodeId }: Member, entries: readonly GroupEntry[]): number[] | undefined {
     if (this.#roster.lastPresenceOf(nodeId)?.phase !== 'new') return void this.#earlier.delete(nodeId);
-    const lives = this.#earlier.get(nodeId) ?? new Map(entries.map(({ groupIdx, life }) => [groupIdx, life]));
-    this.#earlier.set(nodeId, lives);
-    return entries.flatMap(({ groupIdx, life }) => (life > (lives.get(groupIdx) ?? 0) ? groupIdx : []));
+    const incarnations =
+      this.#earlier.get(nodeId) ?? new Map(entries.map(({ groupIdx, life }) => [groupIdx, life]));
+    this.#earlier.set(nodeId, incarnations);
+    return entries.flatMap(({ groupIdx, life }) =>
+      life > (incarnations.get(groupIdx) ?? 0) ? groupIdx : [],
+    );
   }
 
   /** Planning many groups takes a while, so while only the groups change, it is done once a round at most. */

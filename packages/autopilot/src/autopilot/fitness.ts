@@ -15,7 +15,7 @@ const DIFFERS =
 export class Fitness {
   readonly #context: AutopilotContext;
   /** The incarnation of each group whose replica was unfit when it was last seen. */
-  readonly #lives = new Map<number, number>();
+  readonly #incarnations = new Map<number, number>();
 
   constructor(context: AutopilotContext) {
     this.#context = context;
@@ -27,18 +27,18 @@ export class Fitness {
     const failed = directory.reconciler.failed.filter((groupIdx) =>
       runsKind({ kinds: node.options.groupKinds }, directory.machine.get(groupIdx) ?? { kind: '' }),
     );
-    return [...this.#lives.keys(), ...failed];
+    return [...this.#incarnations.keys(), ...failed];
   }
 
   update(): void {
     const { groups, directory } = this.#context;
     for (const { groupIdx, isUnfit, bootstrap } of groups.all)
-      if (isUnfit) this.#lives.set(groupIdx, bootstrap.life);
-      else this.#lives.delete(groupIdx);
-    for (const [groupIdx, life] of this.#lives) {
+      if (isUnfit) this.#incarnations.set(groupIdx, bootstrap.life);
+      else this.#incarnations.delete(groupIdx);
+    for (const [groupIdx, life] of this.#incarnations) {
       const entry = directory.machine.get(groupIdx);
       if (entry !== undefined && (entry.life > life || entry.state === 'destroyed'))
-        this.#lives.delete(groupIdx);
+        this.#incarnations.delete(groupIdx);
     }
   }
 
@@ -53,12 +53,12 @@ export class Fitness {
     return stalls.shares(node.nodeId, groupIdx);
   }
 
-  /** Whether the replica has got as far as the voters: it has executed the binding of its disk and ended its trial, or shares their stall. */
+  /** Whether the replica has got as far as the voters: it has executed the binding of its disk and ended its startup check, or shares their stall. */
   hasCaughtUp(groupIdx: number): boolean {
     const group = this.#context.groups.at(groupIdx);
     if (group?.view.bound !== true) return false;
     const hasExecuted = group.hasReplayed && !group.lacksState && group.state.state !== 'joining';
-    return (hasExecuted && !group.isOnTrial) || this.sharesStall(groupIdx);
+    return (hasExecuted && !group.isUnderCheck) || this.sharesStall(groupIdx);
   }
 
   /** For a group in `unfit`: the end of a sentence, and what to do. */
@@ -66,11 +66,11 @@ export class Fitness {
     const { groups, directory, stalls, node } = this.#context;
     const group = groups.at(groupIdx);
     if (group !== undefined) {
-      const { reason = group.audit.comparison.stateTrial.failure ?? DIFFERS } = group.state;
+      const { reason = group.audit.comparison.startupCheck.failure ?? DIFFERS } = group.state;
       const mayNeedNode = group.awaitsCure && group.executor.stall?.waitsFor === undefined;
       return mayNeedNode && !stalls.shares(node.nodeId, groupIdx) ? `${reason}. ${BEFORE_THE_START}` : reason;
     }
-    if (this.#lives.has(groupIdx))
+    if (this.#incarnations.has(groupIdx))
       return 'its replica has failed, and is tried again when this node restarts';
     const error = directory.reconciler.absence(groupIdx);
     const reason = reasonOf(error.cause ?? error);

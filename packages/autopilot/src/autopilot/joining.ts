@@ -1,4 +1,4 @@
-/** Holds up the start of a new node until it has proved fit, and the leader of group 0 lets it go (gates.ts). */
+/** Holds up the start of a new node until it has proved fit, and the leader of group 0 lets it go (permits.ts). */
 
 import { boundStorage, type Member } from '@gaios/core';
 import type { AutopilotContext } from '@gaios/engine/internal';

@@ -3,7 +3,7 @@
  * (docs/internals/subsystems.md, "Discovery"). The result takes the place of the options `nodeId` and `nodes`.
  *
  * A cluster is bootstrapped by one node, as its only voter. The others join it like any later node, so the first nodes need no
- * agreement on a list. No node is ready before the groups have more voters (autopilot/gates.ts).
+ * agreement on a list. No node is ready before the groups have more voters (autopilot/permits.ts).
  */
 
 import { boundStorage, memberOf, type Configuration } from '@gaios/core';

@@ -16,7 +16,7 @@ import { Coverage } from './coverage.ts';
 import type { EncryptionMark } from './encryption-mark.ts';
 import { confirmed, newsIn, nextPiece, type Archived } from './next-piece.ts';
 import { believed, completeMsOf, FORMAT, isSamePoint, keyOf } from './piece.ts';
-import type { GroupLife, Header, PieceName, Position } from './piece.ts';
+import type { GroupIncarnation, Header, PieceName, Position } from './piece.ts';
 import { ARCHIVE_TOPIC, type NewestRequest } from './responder.ts';
 import type { ArchiveStore } from './store.ts';
 import { ANSWER_MS, Surveyor, type Survey } from './surveyor.ts';
@@ -265,7 +265,7 @@ export class LogArchiver {
    */
   #hold(groupIdx: number, life: number): LogHold {
     const { node, groups } = this.#runtime;
-    const upToOf = (group: GroupLife): number => this.#positions.get(keyOf(group))?.instanceId ?? 0;
+    const upToOf = (group: GroupIncarnation): number => this.#positions.get(keyOf(group))?.instanceId ?? 0;
     if (node.clock.monotonicMs() >= this.#share.untilMs) {
       const behind = groups.all.filter(
         (each) => each.executor.executedUpTo > upToOf({ groupIdx: each.groupIdx, life: each.bootstrap.life }),

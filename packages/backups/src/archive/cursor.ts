@@ -2,7 +2,14 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { chainChecksum } from '@gaios/engine/internal';
-import { isSamePoint, type GroupLife, type LogPoint, type Piece, type Position, type Run } from './piece.ts';
+import {
+  isSamePoint,
+  type GroupIncarnation,
+  type LogPoint,
+  type Piece,
+  type Position,
+  type Run,
+} from './piece.ts';
 
 export interface ArchivedEntry extends LogPoint {
   readonly value: Uint8Array;
@@ -16,7 +23,7 @@ export class LogCursor {
    * been returned by `take`, or lies before the start.
    */
   completeMs = 0;
-  readonly #group: GroupLife;
+  readonly #group: GroupIncarnation;
   /**
    * The error from a piece that did not fit, but has a sibling. It is thrown later, unless another piece continues the
    * log.
@@ -24,7 +31,7 @@ export class LogCursor {
   #misfit: GaiosError | undefined;
 
   /** `start` is the manifest of a backup's checkpoint. For a group that was created later, both its numbers are 0. */
-  constructor({ groupIdx, life }: GroupLife, { instanceId, checksum }: LogPoint) {
+  constructor({ groupIdx, life }: GroupIncarnation, { instanceId, checksum }: LogPoint) {
     this.#group = { groupIdx, life };
     this.point = { instanceId, checksum };
   }
@@ -46,7 +53,7 @@ export class LogCursor {
   }
 
   #take({ ended, runs, positions }: Piece): ArchivedEntry[] {
-    const isOwn = ({ groupIdx, life }: GroupLife): boolean =>
+    const isOwn = ({ groupIdx, life }: GroupIncarnation): boolean =>
       groupIdx === this.#group.groupIdx && life === this.#group.life;
     const [end, run, position] = [ended.find(isOwn), runs.find(isOwn), positions.find(isOwn)];
     if (end !== undefined && position === undefined) this.#reach(end, this.point);

@@ -34,13 +34,13 @@ export interface LogPoint {
   readonly checksum: number;
 }
 
-export interface GroupLife {
+export interface GroupIncarnation {
   readonly groupIdx: number;
   readonly life: number;
 }
 
 /** How far the archive has the log of a group. */
-export interface Position extends GroupLife, LogPoint {
+export interface Position extends GroupIncarnation, LogPoint {
   /**
    * The archive has every entry of the group that was acknowledged before this time, in ms since 1970. It is 0 if no
    * such time is known.
@@ -51,12 +51,12 @@ export interface Position extends GroupLife, LogPoint {
 /**
  * Consecutive chosen values of one group. `instanceId` and `checksum` are those of the instance before the first value.
  */
-export interface Run extends GroupLife, LogPoint {
+export interface Run extends GroupIncarnation, LogPoint {
   readonly values: readonly Uint8Array[];
 }
 
 export interface Header {
-  readonly runs: readonly GroupLife[];
+  readonly runs: readonly GroupIncarnation[];
   /** The positions of all groups that exist, including what this piece adds. */
   readonly positions: readonly Position[];
   /**
@@ -91,7 +91,7 @@ export interface StoredHeader extends Header {
    * path.
    */
   readonly path: string;
-  readonly runs: readonly (GroupLife & LogPoint & { readonly lengths: readonly number[] })[];
+  readonly runs: readonly (GroupIncarnation & LogPoint & { readonly lengths: readonly number[] })[];
   /** The hash of the values as they are stored. */
   readonly valuesSha256: string;
 }
@@ -106,7 +106,7 @@ export const FORMAT = 3;
  */
 const [FORMAT_AT, LENGTH_AT, HASH_AT, HEADER_AT] = [8, 12, 16, 48];
 
-export const keyOf = ({ groupIdx, life }: GroupLife): string => `${groupIdx}/${life}`;
+export const keyOf = ({ groupIdx, life }: GroupIncarnation): string => `${groupIdx}/${life}`;
 
 export const isSamePoint = (a: LogPoint, b: LogPoint): boolean =>
   a.instanceId === b.instanceId && a.checksum === b.checksum;

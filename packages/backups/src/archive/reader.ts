@@ -11,7 +11,7 @@ import { lacksKey } from '../adapters/age.ts';
 import { gapName } from './archive.ts';
 import { LogCursor, type ArchivedEntry } from './cursor.ts';
 import { believed, isSamePoint, keyOf } from './piece.ts';
-import type { GroupLife, Header, LogPoint, Piece, PieceName } from './piece.ts';
+import type { GroupIncarnation, Header, LogPoint, Piece, PieceName } from './piece.ts';
 import type { Pieces } from './pieces.ts';
 
 /** How many pieces are read at once. S3 takes far longer to answer than a small piece takes to copy. */
@@ -19,7 +19,7 @@ const READS_AT_ONCE = 8;
 /** After so many pieces in a row without a wanted entry, the reader searches for the next one. */
 const QUIET_PIECES = 2 * READS_AT_ONCE;
 
-export interface FollowedLog extends GroupLife {
+export interface FollowedLog extends GroupIncarnation {
   readonly cursor: LogCursor;
   /** The latest time that a leader has given to one of the entries that were read, or 0. */
   latestMs: number;
@@ -30,8 +30,8 @@ export interface FollowedLog extends GroupLife {
 
 export interface ReaderOptions {
   /** Where the logs begin. Any other group that is wanted begins with an empty log. */
-  readonly starts: readonly (GroupLife & LogPoint)[];
-  readonly isWanted: (group: GroupLife) => boolean;
+  readonly starts: readonly (GroupIncarnation & LogPoint)[];
+  readonly isWanted: (group: GroupIncarnation) => boolean;
   /** The time up to which the log of a group is needed. Default: all of it. */
   readonly untilMs?: (groupIdx: number) => number;
   /** Read every piece, and stop at the first log that fails. */
@@ -70,7 +70,7 @@ export class ArchiveReader {
     for (const start of options.starts.filter(options.isWanted)) this.#add(start, start);
   }
 
-  /** All logs that are followed. A group that was destroyed and created again has one for each life. */
+  /** All logs that are followed. A group that was destroyed and created again has one for each incarnation. */
   get logs(): FollowedLog[] {
     return [...this.#logs.values()];
   }
@@ -172,7 +172,7 @@ export class ArchiveReader {
     }
   }
 
-  #add({ groupIdx, life }: GroupLife, start: LogPoint): FollowedLog {
+  #add({ groupIdx, life }: GroupIncarnation, start: LogPoint): FollowedLog {
     const log = { groupIdx, life, cursor: new LogCursor({ groupIdx, life }, start), latestMs: 0 };
     this.#logs.set(keyOf(log), log);
     return log;
@@ -184,7 +184,7 @@ export class ArchiveReader {
     this.skips = piece.skips;
     this.#gap = gapName(piece.gap);
     // Each cursor gets only its own part, since it would search the lists of all groups.
-    const byLog = <T extends GroupLife>(all: readonly T[]): Map<string, T[]> =>
+    const byLog = <T extends GroupIncarnation>(all: readonly T[]): Map<string, T[]> =>
       new Map(all.filter(this.#options.isWanted).map((each) => [keyOf(each), [each]]));
     const [positions, ended, runs] = [byLog(piece.positions), byLog(piece.ended), byLog(piece.runs)];
     for (const [key, [position]] of new Map([...ended, ...positions])) {

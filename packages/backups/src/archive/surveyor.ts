@@ -9,7 +9,7 @@
 import type { OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices, SkipRecord } from '@gaios/services/internal';
 import { groupBy } from '../util/lists.ts';
-import { keyOf, type GroupLife, type Position } from './piece.ts';
+import { keyOf, type GroupIncarnation, type Position } from './piece.ts';
 import { answerArchiver, ARCHIVE_TOPIC, BARRIER_MS } from './responder.ts';
 import type { ArchiveRequest, NodeState, ReplicaState, SurveyRequest } from './responder.ts';
 
@@ -17,7 +17,7 @@ export interface Replica extends ReplicaState {
   readonly nodeId: number;
 }
 
-export interface SurveyedGroup extends GroupLife {
+export interface SurveyedGroup extends GroupIncarnation {
   /** The replicas that have answered. The one that has executed the most comes first. */
   readonly replicas: readonly Replica[];
   /** Whether the first replica is proved to have executed all that was acknowledged before the survey. */
@@ -107,7 +107,7 @@ export class Surveyor {
     const proved = replicasIn(second);
     const uncertain = new Set(doubted.map(keyOf).filter((key) => !proved.has(key)));
     this.#witnesses = new Map([...witnesses].filter(([key]) => !uncertain.has(key)));
-    const surveyed = ({ groupIdx, life }: GroupLife): [string, SurveyedGroup] => {
+    const surveyed = ({ groupIdx, life }: GroupIncarnation): [string, SurveyedGroup] => {
       const key = keyOf({ groupIdx, life });
       const replicas = ranked([...(proved.get(key) ?? []), ...(found.get(key) ?? [])]);
       return [key, { groupIdx, life, replicas, isCertain: found.has(key) && !uncertain.has(key) }];

@@ -1,7 +1,7 @@
 /** Copies logs from the archive into a spool, from which a replay or a dump reads them. */
 
 import { join } from 'node:path';
-import { keyOf, type GroupLife } from '../archive/piece.ts';
+import { keyOf, type GroupIncarnation } from '../archive/piece.ts';
 import { ArchiveReader, type FollowedLog, type ReaderOptions } from '../archive/reader.ts';
 import { backupNameOf } from '../backups/series.ts';
 import { GroupLog } from '../replay/group-log.ts';
@@ -37,7 +37,7 @@ export const startsOf = ({ groups }: Origin): ReaderOptions['starts'] =>
 
 /** A group without a checkpoint, whose log begins after this point. Its gid is 0 here, and comes from its first entry. */
 export const groupAfter = (
-  { groupIdx, life }: GroupLife,
+  { groupIdx, life }: GroupIncarnation,
   { instanceId, checksum } = { instanceId: 0, checksum: 0 },
 ): FolderGroup => ({
   groupIdx,
@@ -99,7 +99,7 @@ export class ArchivedLogs {
     const directory = await readDirectory(log, await pointOf?.(log));
     const groupIdxs = new Set(directory.groups(zero.initialGroups ?? 1));
     const live = logs.filter(
-      ({ groupIdx, life }) => groupIdxs.has(groupIdx) && life === directory.lifeOf(groupIdx),
+      ({ groupIdx, life }) => groupIdxs.has(groupIdx) && life === directory.incarnationOf(groupIdx),
     );
     return { live, directory };
   }

@@ -115,7 +115,7 @@ class Replays {
     const [directory, groupIdxs] = [directoryOf(zero), groupsNamedBy(zero)];
     this.#checkNamed(groupIdxs);
     this.#warnOfLater(groupIdxs, directory);
-    const lifeOf = (groupIdx: number): number => directory.get(groupIdx)?.life ?? 0;
+    const incarnationOf = (groupIdx: number): number => directory.get(groupIdx)?.life ?? 0;
     const groups: BackupSource['groups'][number][] = [];
     for (const groupIdx of groupIdxs) {
       const stored = this.#options.partial ? await this.#older(groupIdx) : [];
@@ -131,7 +131,7 @@ class Replays {
       name: 'the replay',
       groups,
       checkpoint: async (groupIdx) =>
-        this.#offer(groupIdx === 0 ? ofGroup0 : await this.#replay(groupIdx, lifeOf(groupIdx))),
+        this.#offer(groupIdx === 0 ? ofGroup0 : await this.#replay(groupIdx, incarnationOf(groupIdx))),
       open: (groupIdx, id) => Promise.resolve(openFound(this.#offered.get(`${groupIdx}/${id}`)!)),
     };
   }

@@ -296,7 +296,7 @@ test(
     ]);
     expect(imported).toMatchObject({ code: 0, err: '' });
     const after = await boot(1, nodes, join(out, 'node-1'));
-    await until('the node to know the second life of group 1', () =>
+    await until('the node to know the second incarnation of group 1', () =>
       after.node.showGroups().some(({ groupIdx, life }) => groupIdx === 1 && life === 1),
     );
     await after.node.propose(1, bytes('b'), MACHINE);

@@ -180,7 +180,7 @@ export const compareManifests = (a: Manifest, b: Manifest): string[] => {
     if (left !== right) found.push(`${what}: ${String(left)} and ${String(right)}`);
   };
   compare('group', a.groupIdx, b.groupIdx);
-  compare('life of the group', a.gid, b.gid);
+  compare('incarnation of the group', a.gid, b.gid);
   compare('instance', a.instanceId, b.instanceId);
   compare('chained checksum', a.checksum, b.checksum);
   compare('configuration', sha256Of(a.configuration), sha256Of(b.configuration));

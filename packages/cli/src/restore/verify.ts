@@ -2,7 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { GaiosError, printable } from '@gaios/sm-base';
-import { isOfPiece, keyOf, reachOf, type GroupLife } from '@gaios/backups/internal';
+import { isOfPiece, keyOf, reachOf, type GroupIncarnation } from '@gaios/backups/internal';
 import {
   afterBackup,
   fetchStart,
@@ -86,7 +86,7 @@ const follow = async (
 ): Promise<{ readonly toMs: number; readonly failure: GaiosError | undefined }> => {
   const destroyed = new Set(start.found.contents?.destroyed?.map(keyOf));
   // The first pieces may still list a group that was destroyed before the backup, or while it ran.
-  const isWanted = ({ groupIdx, life }: GroupLife): boolean => {
+  const isWanted = ({ groupIdx, life }: GroupIncarnation): boolean => {
     if (destroyed.has(keyOf({ groupIdx, life }))) return false;
     const known = start.directory.get(groupIdx);
     return known === undefined || life > known.life || (life === known.life && known.state !== 'destroyed');

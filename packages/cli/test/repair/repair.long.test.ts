@@ -424,7 +424,7 @@ describe('configurations', () => {
     expect(new Set(gids).size).toBe(2);
   });
 
-  test('the later life of a group that was destroyed and created again wins, even with a shorter log', async () => {
+  test('the later incarnation of a group that was destroyed and created again wins, even with a shorter log', async () => {
     const anew = change({ gid: 815, fromVersion: 0, members: [1, 2, 3, 4, 5].map((id) => member(id)) });
     const folders = [
       await write(directory, 1, [{ chosen: log }, { chosen: [anew, operation('x')], life: 2 }]),

@@ -17,6 +17,7 @@ export interface Compare {
   /** The states of these machines on bytes are to be hashed. */
   readonly states?: readonly number[];
   /** Only this node hashes these machines on bytes, to learn how long that takes. */
+  // The log has this name for the request of a startup check.
   readonly trial?: { readonly nodeId: number; readonly smIds: readonly number[] };
   /** A replica that has started waits for these hashes, so no replica rests from its last ones. Absent before 0.11.0. */
   readonly isUrgent?: boolean;

@@ -20,7 +20,7 @@ export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' |
   readonly sqliteVersions?: string;
   /** Whether the replica wants to reload, but no node has offered its state. */
   readonly isUnanswered?: boolean;
-  /** Whether the trial of a machine on bytes has detected the fork, in this process or an earlier one. Absent before 0.11.0. */
+  /** Whether the startup check of a machine on bytes has detected the fork, in this process or an earlier one. Absent before 0.11.0. */
   readonly hasFailedTrial?: boolean;
 }
 

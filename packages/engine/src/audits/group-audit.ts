@@ -53,8 +53,8 @@ export class GroupAudit implements AuditHooks {
 
   /** That checkpoint came from another node. */
   replaced(): void {
-    // The trial lasts a whole interval, so that the cause can show again.
-    if (this.forks.isForked) this.comparison.schedule.beginTrial(1);
+    // The startup check lasts a whole interval, so that the cause can show again.
+    if (this.forks.isForked) this.comparison.schedule.beginCheck(1);
     this.comparison.machines.dropUnconfirmed();
     this.forks.replaced();
   }
@@ -104,7 +104,7 @@ export class GroupAudit implements AuditHooks {
   progressed(): void {
     this.comparison.schedule.progressed();
     this.comparison.stateRounds.progressed();
-    this.comparison.stateTrial.review();
+    this.comparison.startupCheck.review();
     const results = this.confirmations.take();
     if (results !== undefined) void proposeAuditValue(this.#parts, results);
   }

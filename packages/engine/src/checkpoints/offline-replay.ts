@@ -147,11 +147,11 @@ export class OfflineDirectory {
     return this.#directory.entries.some(({ hasSlots }) => hasSlots);
   }
 
-  lifeOf(groupIdx: number): number {
+  incarnationOf(groupIdx: number): number {
     return this.#directory.get(groupIdx)?.life ?? 0;
   }
 
-  /** The kind of a group, or undefined if the directory does not know this life of it. */
+  /** The kind of a group, or undefined if the directory does not know this incarnation of it. */
   kindOf(groupIdx: number, life: number): string | undefined {
     const entry = this.#directory.get(groupIdx);
     return entry?.life === life ? entry.kind : undefined;

@@ -15,7 +15,7 @@ import type {
   TransferOptions,
 } from '@gaios/checkpoint';
 import type { CheckpointRemovals, SetAsideCheckpoints } from '@gaios/checkpoint/internal';
-import type { DurabilityGate } from '../driver/durability-gate.ts';
+import type { DurabilityQueue } from '../driver/durability-queue.ts';
 import type { GroupState } from '../api/types.ts';
 import type { GroupAudit } from '../audits/group-audit.ts';
 import type { Executor } from '../execution/executor.ts';
@@ -102,7 +102,7 @@ export interface CheckpointedGroup {
   readonly condition: ReplicaCondition;
   readonly audit: GroupAudit;
   readonly installations: Installations;
-  readonly gate: Pick<DurabilityGate, 'wait'>;
+  readonly durability: Pick<DurabilityQueue, 'wait'>;
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly state: { readonly state: GroupState };
   readonly isStopped: boolean;

@@ -9,7 +9,7 @@ import type { LinkParts } from '../links/link.ts';
 import { Links } from '../links/links.ts';
 import { GroupCommit } from './group-commit.ts';
 import { Driver, type Driven } from './driver.ts';
-import { DurabilityGate, type GateTarget } from './durability-gate.ts';
+import { DurabilityQueue, type DurabilityTarget } from './durability-queue.ts';
 import { Outbox } from './outbox.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
@@ -32,9 +32,9 @@ const nothing: Effects = {
   events: [],
 };
 
-class FakeGroup implements Driven, GateTarget {
+class FakeGroup implements Driven, DurabilityTarget {
   marked = false;
-  readonly gate = new DurabilityGate(this);
+  readonly durability = new DurabilityQueue(this);
   readonly groupIdx: number;
   readonly happened: string[];
   readonly #rig: Rig;
@@ -50,7 +50,7 @@ class FakeGroup implements Driven, GateTarget {
   }
   handleEvents(): void {}
   persisted(upTo: number): void {
-    this.gate.persisted(upTo);
+    this.durability.persisted(upTo);
   }
   send({ to, gid, message }: Send): void {
     this.#rig.driver.outbox.add(to, { groupIdx: this.groupIdx, gid, message });

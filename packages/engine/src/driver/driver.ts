@@ -11,14 +11,14 @@ import type { Clock } from '@gaios/sm-base';
 import type { Effects } from '@gaios/core';
 import type { Coalescing } from './coalescing.ts';
 import type { GroupCommit, Committer } from './group-commit.ts';
-import type { DurabilityGate } from './durability-gate.ts';
+import type { DurabilityQueue } from './durability-queue.ts';
 import type { Outbox } from './outbox.ts';
 import { TimeSlice } from '../util/time-slice.ts';
 
 /** A group, as its driver sees it. */
 export interface Driven extends Committer {
   marked: boolean;
-  readonly gate: DurabilityGate;
+  readonly durability: DurabilityQueue;
   /** Does the group's work for this turn, then takes the replica's effects. Undefined: there are none. */
   turn(): Effects | undefined;
   /** Handles the read indexes and events in the effects, and sets the group's deadline. */
@@ -191,10 +191,10 @@ export class Driver {
     if (this.#stopped) return;
     const { write, installed, sends, chosen, chosenAfter, loads } = effects;
     if (write !== undefined) this.commits.gather(group, write);
-    if (installed !== undefined) group.gate.installed(installed);
-    for (const send of sends) group.gate.send(send);
-    group.gate.chosen(chosen, chosenAfter);
-    for (const load of loads) group.gate.load(load);
+    if (installed !== undefined) group.durability.installed(installed);
+    for (const send of sends) group.durability.send(send);
+    group.durability.chosen(chosen, chosenAfter);
+    for (const load of loads) group.durability.load(load);
     group.handleEvents(effects);
   }
 
@@ -207,6 +207,6 @@ export class Driver {
     if (sends.length + loads.length + reads.length + events.length > 0) return this.perform(group, effects);
     if (this.#stopped) return;
     if (write !== undefined) this.commits.gather(group, write);
-    group.gate.chosen(chosen, chosenAfter);
+    group.durability.chosen(chosen, chosenAfter);
   }
 }

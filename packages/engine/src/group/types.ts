@@ -23,7 +23,7 @@ import type { HashTurns } from '../util/hash-turns.ts';
 import type { TypedMachines } from '../audits/types.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
 import type { ValueSources } from '../links/value-sources.ts';
-import type { ProposalGate } from '../requests/proposal-gate.ts';
+import type { ProposalAligner } from '../requests/proposal-aligner.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 
 /** What a group reports to its node. */
@@ -63,7 +63,7 @@ export interface GroupListener {
 export interface GroupShared extends NodeContext {
   readonly driver: Driver;
   readonly coalescing: Coalescing;
-  readonly proposalGate: ProposalGate;
+  readonly proposalAligner: ProposalAligner;
   readonly valueSources: ValueSources;
   readonly budgets: Budgets;
   /** Times the proposals. It is undefined if there is neither a logger nor metrics. */

@@ -33,7 +33,7 @@ const LATE = 1.25;
 /** In this many round trips, the smallest window grows to 4 MiB or more. */
 const RAMP_ROUND_TRIPS = 12;
 /** A rate is forgotten after this many election timeouts without a measurement. */
-const RATE_LIFE = 10;
+const RATE_LIFETIME = 10;
 /** A link is far if its round trip is longer than this. */
 const NEAR_MS = 20;
 /**
@@ -155,7 +155,7 @@ export class SendWindow {
 
   /** Call this before the window is asked for room after a pause. The link may have changed meanwhile. */
   expire(nowMs: number): void {
-    if (nowMs - this.#measuredMs > RATE_LIFE * this.#limits.electionTimeoutMs) this.#bytesPerMs = 0;
+    if (nowMs - this.#measuredMs > RATE_LIFETIME * this.#limits.electionTimeoutMs) this.#bytesPerMs = 0;
   }
 
   sent(channel: Channel, bytes: number, nowMs: number): void {

@@ -64,7 +64,7 @@ export class ValueSources {
     this.#balance.add(-OWN_WEIGHT * bytes, nowMs);
   }
 
-  /** The line of a group stands, so its callers are running out of time. */
+  /** The admission queue of a group is overloaded, so its callers are running out of time. */
   overloaded(nowMs: number): void {
     this.#overloadedMs = nowMs;
   }

@@ -58,7 +58,7 @@ interface MembershipGroup {
   readonly leads: boolean;
   readonly awaitsCure: boolean;
   readonly isUnfit: boolean;
-  readonly isOnTrial: boolean;
+  readonly isUnderCheck: boolean;
   readonly isRemoved: boolean;
   readonly view: ReplicaView;
   readonly replica: { campaign(mayStand: boolean): void };
@@ -480,7 +480,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { availableUpTo } = executor;
     // A vote is given for what a learner has executed (M4). The autopilot would hear too late that this is worth nothing.
     const isRefusingVote =
-      !view.votes && this.#shared.options.discover !== undefined && (isUnfit || this.#group.isOnTrial);
+      !view.votes && this.#shared.options.discover !== undefined && (isUnfit || this.#group.isUnderCheck);
     const executedUpTo = isRefusingVote ? 0 : executor.executedUpTo;
     const { gid, leader } = view;
     // A disk is bound for what it has, which a crash must not undo (M9).

@@ -511,7 +511,7 @@ export class PeerLiveness implements Due {
       flowVersion: 1,
       slowHashes: [...this.hashes.slow],
       firstHashes: this.hashes.first,
-      failedTrials: this.hashes.throwing.size,
+      failedChecks: this.hashes.throwing.size,
       sqliteVersion: this.sqliteVersion,
     };
     const sent = message.kind === 'Heartbeat' ? { ...own, ...message } : message;

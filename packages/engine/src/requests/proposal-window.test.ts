@@ -1,7 +1,7 @@
 /** A model of a group, in steps of 1 ms, with a caller that always has further calls. */
 
 import { expect, test } from '@jest/globals';
-import type { Lane } from './line.ts';
+import type { Lane } from './admission-queue.ts';
 import { ProposalWindow } from './proposal-window.ts';
 
 const LIMITS = { overloadIntervalMs: 250, windowInstances: 32, batchCount: 256 };
@@ -149,7 +149,7 @@ test('an empty window forgets the costs, but not soon after an overload', () => 
   const isKept = (timeoutMs: number, atMs: number) => {
     const window = new ProposalWindow(LIMITS, (enteredMs) => enteredMs + 2);
     executeBurst(window, 1, 0, false, timeoutMs);
-    window.shedder.stands ||= timeoutMs < 300;
+    window.shedder.isOverloaded ||= timeoutMs < 300;
     executeBurst(window, 17, 258, false, timeoutMs);
     window.relax(atMs);
     return window.costOf(LANE.id) > 0;

@@ -25,7 +25,7 @@ import { InvariantViolation } from '@gaios/sm-base';
 import type { Tuning } from '../api/tuning.ts';
 import { Queue } from '../util/queue.ts';
 import { CallCosts, type LaneCost } from './call-costs.ts';
-import type { InLine, Lane } from './line.ts';
+import type { QueuedCall, Lane } from './admission-queue.ts';
 
 /** One step is being executed, and the next is ready. The third leaves room for batches to grow. */
 const STEPS_MIN = 3;
@@ -37,7 +37,7 @@ const UNQUEUED_BYTES_MAX = 256 * 1024;
 
 export type WindowLimits = Pick<Tuning, 'overloadIntervalMs' | 'windowInstances' | 'batchCount'>;
 
-export type WindowCall = Waiter & Pick<InLine, 'lane' | 'weight'>;
+export type WindowCall = Waiter & Pick<QueuedCall, 'lane' | 'weight'>;
 
 /** Nobody knows the cost of a call in advance. So the number of proposals in flight may grow only so fast, as in TCP. */
 class SlowStart {
@@ -126,7 +126,7 @@ export class ProposalWindow {
   /** Whether there is room for `count` more proposals, which have this `weight` together, and `leftMs` until their timeout. */
   takes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
     // Under overload, a call behind a gap would probably time out there, and leave the next gap.
-    if (this.shedder.stands && this.hasGap) return false;
+    if (this.shedder.isOverloaded && this.hasGap) return false;
     if (this.size + count <= STEPS_MIN) return true;
     if (this.#costs.load + weight * this.costOf(lane.id) > 1) return false;
     // Slow start is only a precaution, so a call that has no time for further rounds is exempt.
@@ -213,7 +213,7 @@ export class ProposalWindow {
     // An untimed step tells nothing new, so the last proposal of the call stands for it.
     if (this.skippedSteps > 0 && seq < call.lastSeq) return;
     this.shedder.finished(call, call.enteredMs, nowMs);
-    if (this.shedder.stands) this.#keepsCostsUntilMs = nowMs + KEPT_DELAYS * this.shedder.delayMs;
+    if (this.shedder.isOverloaded) this.#keepsCostsUntilMs = nowMs + KEPT_DELAYS * this.shedder.delayMs;
     if (call.enteredMs !== this.#sampledMs) this.#measureRoundTrip(call, nowMs);
     this.#measureCost(call);
     this.#grow(call, nowMs);

@@ -9,7 +9,7 @@ import type { EngineEvents, ProposeOptions } from '../api/types.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { ValueSources } from '../links/value-sources.ts';
-import { ProposalGate } from './proposal-gate.ts';
+import { ProposalAligner } from './proposal-aligner.ts';
 import { Proposals } from './proposals.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
@@ -65,7 +65,7 @@ beforeEach(() => {
   const telemetry = new Telemetry(new EventEmitter<EngineEvents>(), clock);
   const deadlines = new Deadlines(clock);
   proposals = new Proposals({
-    gate: new ProposalGate({ clock, deadlines, tuning: { announceDelayMs: 5 } }),
+    aligner: new ProposalAligner({ clock, deadlines, tuning: { announceDelayMs: 5 } }),
     links: { toVoters: () => [], whenDelivered: () => {} },
     budget: new ByteBudget(1e6),
     valueSources: new ValueSources(1_000),

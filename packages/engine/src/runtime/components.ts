@@ -16,7 +16,7 @@ import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Priorities } from '../leadership/priorities.ts';
 import type { Links } from '../links/links.ts';
 import type { Peers } from '../peers/peers.ts';
-import type { ProposalGate } from '../requests/proposal-gate.ts';
+import type { ProposalAligner } from '../requests/proposal-aligner.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 import type { DiskSpace } from '../space/disk-space.ts';
 import type { AutopilotPort } from './autopilot-port.ts';
@@ -30,7 +30,7 @@ export interface Components {
   readonly links: Links;
   readonly driver: Driver;
   readonly coalescing: Coalescing;
-  readonly proposalGate: ProposalGate;
+  readonly proposalAligner: ProposalAligner;
   /** Times the proposals. It is undefined if there is neither a logger nor metrics. */
   readonly slowProposals: SlowProposals | undefined;
   readonly peers: Peers;

@@ -31,9 +31,9 @@ export interface GroupFacts {
   readonly full?: readonly number[];
   readonly forks?: readonly Pick<ForkStatus, 'nodeId' | 'reaction'>[];
   /** Whether a machine has yet to agree with the other replicas, after a start or a reload. */
-  readonly isOnTrial?: boolean;
-  /** Why this replica has failed the trial after its start. */
-  readonly failedTrial?: string | undefined;
+  readonly isUnderCheck?: boolean;
+  /** Why this replica has failed the startup check. */
+  readonly failedCheck?: string | undefined;
   readonly stall?: StallFacts | undefined;
   readonly lag?: LagFacts | undefined;
   /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
@@ -143,14 +143,14 @@ const sharesStall = ({ stall, state }: GroupFacts): boolean =>
 
 const addNotServing = (
   reasons: Reasons,
-  { groupIdx, hasLeader, isOnTrial, failedTrial }: GroupFacts,
+  { groupIdx, hasLeader, isUnderCheck, failedCheck }: GroupFacts,
 ): void => {
   const at = { groupIdx, groups: 1 };
   if (!hasLeader) reasons.add({ code: 'NO_LEADER', ...at, text: `group ${groupIdx} has no known leader` });
-  else if (isOnTrial === true) {
+  else if (isUnderCheck === true) {
     const text = `the machines of group ${groupIdx} are being compared with those of the other nodes`;
     reasons.add({ code: 'NOT_COMPARED', ...at, text });
-  } else if (failedTrial !== undefined) reasons.add({ code: 'GROUP_NOT_RUNNING', ...at, text: failedTrial });
+  } else if (failedCheck !== undefined) reasons.add({ code: 'GROUP_NOT_RUNNING', ...at, text: failedCheck });
 };
 
 const addLag = (reasons: Reasons, { groupIdx }: GroupFacts): void => {

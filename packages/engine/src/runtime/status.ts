@@ -91,8 +91,8 @@ const groupFacts = (group: Group): GroupFacts => {
   // A node that is given a further replica goes on serving its other groups.
   const compared = {
     forks: forks.status,
-    isOnTrial: comparison.schedule.isOnTrial || (!group.isAdded && group.isOnTrial),
-    failedTrial: group.isAdded ? undefined : comparison.stateTrial.failure,
+    isUnderCheck: comparison.schedule.isUnderCheck || (!group.isAdded && group.isUnderCheck),
+    failedCheck: group.isAdded ? undefined : comparison.startupCheck.failure,
   };
   const hasLeader = group.leadership.isKnown;
   const hasQuorum = quorum.waitsFor === undefined;

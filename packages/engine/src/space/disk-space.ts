@@ -15,7 +15,7 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { Peers } from '../peers/peers.ts';
 import { levelOf, levelOfInodes, LEVELS, type Level } from './levels.ts';
 import { checkpointSizes, makeRoom, type CheckpointSizes } from './making-room.ts';
-import { bytesToExecute, type CommandValue, type TrialGroup } from './trial.ts';
+import { bytesToExecute, type CommandValue, type DryRunGroup } from './dry-run.ts';
 import { holds, Volumes, type Folder, type Volume } from './volumes.ts';
 
 /** A node measures again before writes at this rate could have used up its room, but within these times. */
@@ -30,7 +30,7 @@ const ALLOWED_MS = 3_600_000;
 /** The share of the free space that such a command may need. The rest is for the log, and for what other replicas do differently. */
 const COMMAND_SHARE = 1 / 2;
 
-interface GuardedGroup extends TrialGroup {
+interface GuardedGroup extends DryRunGroup {
   readonly view: ReplicaView;
 }
 

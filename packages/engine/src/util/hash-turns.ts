@@ -9,8 +9,8 @@ import { limited } from './with-timeout.ts';
 
 /** After a hash, a node asks for no other hash for this many times as long as the hash took. */
 const GAP_FACTOR = 10;
-/** How long the trials of a node may take without a gap, in limits of one hash. */
-export const TRIAL_LIMITS = 2;
+/** How long the startup checks of a node may take without a gap, in limits of one hash. */
+export const CHECK_LIMITS = 2;
 
 export interface Asker {
   /** Asks for a round, and resolves when this node has executed it. Never rejects. */
@@ -28,9 +28,9 @@ export class HashTurns implements Due {
   readonly #waiting = new Set<Asker>();
   #gapEndsMs = -Infinity;
   #isAsking = false;
-  /** Ends with the last trial. A group waits here at most once. */
-  #trials = Promise.resolve();
-  #trialGapEndsMs = -Infinity;
+  /** Ends with the last check. A group waits here at most once. */
+  #checks = Promise.resolve();
+  #checkGapEndsMs = -Infinity;
 
   constructor({ clock, deadlines }: { readonly clock: Clock; readonly deadlines: Deadlines }) {
     this.#clock = clock;
@@ -47,20 +47,20 @@ export class HashTurns implements Due {
   }
 
   /**
-   * Runs the trials of the groups one after the other (audits/bytes/state-trial.ts). A rollout waits for them, so they keep no gaps
-   * between them. Instead, `hasTime` is false while they have used up their time. A trial that is slow does not hold up the next.
+   * Runs the startup checks of the groups one after the other (audits/bytes/startup-check.ts). A rollout waits for them, so they keep no gaps
+   * between them. Instead, `hasTime` is false while they have used up their time. A check that is slow does not hold up the next.
    * Resolves when the next may begin.
    */
-  addTrial(run: (hasTime: boolean) => Promise<void>, limitMs: number): Promise<void> {
+  addCheck(run: (hasTime: boolean) => Promise<void>, limitMs: number): Promise<void> {
     const turn = async (): Promise<void> => {
       const startMs = this.#clock.monotonicMs();
-      const allowedMs = TRIAL_LIMITS * limitMs;
-      const trial = run(this.#trialGapEndsMs - startMs < GAP_FACTOR * allowedMs);
-      await limited(this.#clock, trial, { timeoutMs: allowedMs, facts: {} }).catch(() => {});
+      const allowedMs = CHECK_LIMITS * limitMs;
+      const check = run(this.#checkGapEndsMs - startMs < GAP_FACTOR * allowedMs);
+      await limited(this.#clock, check, { timeoutMs: allowedMs, facts: {} }).catch(() => {});
       const tookMs = this.#clock.monotonicMs() - startMs;
-      this.#trialGapEndsMs = Math.max(this.#trialGapEndsMs, startMs) + GAP_FACTOR * tookMs;
+      this.#checkGapEndsMs = Math.max(this.#checkGapEndsMs, startMs) + GAP_FACTOR * tookMs;
     };
-    return (this.#trials = this.#trials.then(turn));
+    return (this.#checks = this.#checks.then(turn));
   }
 
   /** Whether the node has just hashed for longer than this. That happens if it catches up, or if several peers ask at once. */

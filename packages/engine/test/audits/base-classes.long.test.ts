@@ -106,7 +106,7 @@ describe('a replica that a majority outvotes', () => {
     expect([bank.forks, await bank.balances()]).toEqual([['3 code waits'], [99, 99, 'GROUP_STALLED']]);
   });
 
-  test('on SQLite fails its trial, if a new disk replays the log with another fee', async () => {
+  test('on SQLite fails its startup check, if a new disk replays the log with another fee', async () => {
     const bank = await Bank.start(InSqlite);
     await bank.pay();
     await bank.cluster.stop(3);

@@ -285,7 +285,7 @@ test('files that a start finds with a part of the next instance are not compared
   await world.expectEqual();
 });
 
-test('a machine with the state of an earlier life of its group executes the new operations', async () => {
+test('a machine with the state of an earlier incarnation of its group executes the new operations', async () => {
   await start((disk) => new Careful(disk));
   await world.propose(1, 20);
   await world.cluster.waitForConvergence();

@@ -429,7 +429,7 @@ describe('reads', () => {
     }
   });
 
-  test('of a session are as new as what it has seen, and valid only in the same life of the group', async () => {
+  test('of a session are as new as what it has seen, and valid only in the same incarnation of the group', async () => {
     await start();
     const gid = cluster.node(1).status().groups[0]?.gid ?? 0;
     const id = followerId();

@@ -153,7 +153,7 @@ describe('hostile bytes', () => {
     expect(counts.decoded).toBeGreaterThan(MUTATED / 20);
   });
 
-  test('messages from another life of the group, or at the ballot of another node, change nothing', () => {
+  test('messages from another incarnation of the group, or at the ballot of another node, change nothing', () => {
     const victim = new Victim(lab, 2);
     let refused = 0;
     const spoken = new Set(['Prepare', 'Accept', 'ProposerSendSuccess', 'Release', 'PrepareDryRun']);

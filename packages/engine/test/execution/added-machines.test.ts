@@ -114,7 +114,7 @@ test('a machine whose disk could not be read when it was added can be added agai
   expect(disks.get(3)?.log).toEqual(disks.get(1)?.log);
 });
 
-test('a machine with the state of an earlier life of the group is refused, as it would skip new operations', async () => {
+test('a machine with the state of an earlier incarnation of the group is refused, as it would skip new operations', async () => {
   const disks = new Map([1, 2, 3].map((nodeId) => [nodeId, emptyDisk()]));
   const addAll = (): void => {
     for (const node of cluster.nodes) node.addStateMachine(0, new Durable(disks.get(node.nodeId) as Disk));

@@ -3,7 +3,7 @@
  * their members change. Meanwhile logs are deleted up to checkpoints, and nodes crash, with or without their pending
  * writes, lose their disks, come back and are cut off.
  *
- * At no time has a disk forgotten what it promised in a life of a group. At the end, the groups that run and that are
+ * At no time has a disk forgotten what it promised in an incarnation of a group. At the end, the groups that run and that are
  * on disk are those of the directory. The members of a group have executed the same operations, none of them twice, and
  * all that were acknowledged.
  */

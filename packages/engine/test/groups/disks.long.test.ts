@@ -1,5 +1,5 @@
 /**
- * Groups that were destroyed and created again. Their new life survives new disks, restarts, and calls that were meant
+ * Groups that were destroyed and created again. Their new incarnation survives new disks, restarts, and calls that were meant
  * for the old one.
  */
 
@@ -138,7 +138,7 @@ test('a group is not bootstrapped on a disk that has to be emptied, but on the n
   expect(reasons).toMatchObject([{ code: 'GROUP_NOT_RUNNING', groupIdx: 0 }]);
 });
 
-test('a late destroyGroup does not destroy the next life of the group', async () => {
+test('a late destroyGroup does not destroy the next incarnation of the group', async () => {
   world = await CheckpointCluster.start({ groupCount: 2 });
   const { cluster } = world;
   // The first call creates the directory.

@@ -333,7 +333,7 @@ describe('a group that is destroyed', () => {
       'node 3 has learned of the new group',
       () => infoAt(cluster.node(3))?.life === 2 && isEmpty(3),
     );
-    expect(refused).toContain('group 5 is in its life 2 here, not 1');
+    expect(refused).toContain('group 5 is in its incarnation 2 here, not 1');
     await refusedWith(cluster.node(3).propose(5, text('x'), COUNTER), 'NOT_A_MEMBER');
     expect(machines.get('2/5')?.log).toEqual(['new']);
     for (const node of [cluster.node(1), cluster.node(2)]) {

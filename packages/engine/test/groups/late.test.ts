@@ -13,14 +13,14 @@ const LATE = 3;
 
 let cluster: TestCluster;
 /**
- * What each node stores for the group, for all of its lives, like a database that is named after the group's number
+ * What each node stores for the group, for all of its incarnations, like a database that is named after the group's number
  * only.
  */
 let kept: Map<number, string[]>;
 /** Nodes that were told to delete the group. */
 let removed: Set<number>;
 /** While this is pending, node 3 does not execute. */
-let gate: Promise<void> | undefined;
+let latch: Promise<void> | undefined;
 
 class Kept extends StateMachine<number> {
   readonly smId = COUNTER;
@@ -32,7 +32,7 @@ class Kept extends StateMachine<number> {
   }
 
   async execute(value: Uint8Array): Promise<number> {
-    if (this.#nodeId === LATE) await gate;
+    if (this.#nodeId === LATE) await latch;
     const log = kept.get(this.#nodeId) ?? [];
     kept.set(this.#nodeId, log);
     return log.push(untext(value));
@@ -57,7 +57,7 @@ test('an operation that ends after its group was destroyed is not in the next gr
   cluster = await TestCluster.start({ stateMachines: (_groupIdx, nodeId) => [new Kept(nodeId)] });
   await cluster.complete(create());
   let open = (): void => {};
-  gate = new Promise((resolve) => {
+  latch = new Promise((resolve) => {
     open = resolve;
   });
   await propose('of the first');
@@ -65,7 +65,7 @@ test('an operation that ends after its group was destroyed is not in the next gr
   const created = create();
   await cluster.advance(5_000);
   expect([...removed].toSorted((a, b) => a - b)).toEqual([1, 2]);
-  gate = undefined;
+  latch = undefined;
   open();
   await cluster.complete(created);
   await propose('of the second');

@@ -1,9 +1,9 @@
-/** Calls that wait at the proposal gate, in the simulator. Drawn scenarios have too few groups to close the gate. */
+/** Calls that wait for the proposal aligner, in the simulator. Drawn scenarios have too few groups to make a call wait there. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import { share } from '../../../../test/support/share.ts';
-import { ProposalGate } from '../../src/requests/proposal-gate.ts';
+import { ProposalAligner } from '../../src/requests/proposal-aligner.ts';
 
 const GROUPS = 16;
 const BURST_EVERY_MS = 100;
@@ -27,7 +27,7 @@ const inBursts = (scenario) => {
           atMs: atMs + afterMs,
           nodeId: 1 + Math.floor(atMs / 1_000),
           groupIdx,
-          // A client whose index is a multiple of five calls `flush`, which opens the gate.
+          // A client whose index is a multiple of five calls `flush`, which releases the waiting calls.
           index: 5 * count + (count % 101 === 0 ? 0 : 1),
           timeoutMs: 5_000,
           abortMs: count % 7 === 0 ? 0.1 : 0,
@@ -38,8 +38,8 @@ const inBursts = (scenario) => {
 
 afterEach(() => jest.restoreAllMocks());
 
-test('bursts are safe under faults, and a call that was aborted at the gate is not executed', async () => {
-  const wait = jest.spyOn(ProposalGate.prototype, 'wait');
+test('bursts are safe under faults, and a call that was aborted in the aligner is not executed', async () => {
+  const wait = jest.spyOn(ProposalAligner.prototype, 'wait');
   for (let seed = 1; seed <= share(2, 100); seed++) {
     const { failure } = await runScenario(inBursts(drawScenario({ seed, ...SHAPE })));
     expect({ seed, failure }).toEqual({ seed, failure: undefined });

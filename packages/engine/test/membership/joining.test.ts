@@ -61,18 +61,18 @@ test('a new disk does not take the place of a voter before it has any state', as
 });
 
 test('a node that has the log gets its vote only when it has executed it, or by force', async () => {
-  const gates = new Map();
+  const latches = new Map();
   class Slow extends StateMachine {
     smId = COUNTER;
-    constructor(gate) {
+    constructor(latch) {
       super();
-      this.gate = gate;
+      this.latch = latch;
     }
     execute() {
-      return this.gate;
+      return this.latch;
     }
   }
-  const gateOf = (nodeId) => (nodeId > 3 ? new Promise((open) => gates.set(nodeId, open)) : undefined);
+  const gateOf = (nodeId) => (nodeId > 3 ? new Promise((open) => latches.set(nodeId, open)) : undefined);
   cluster = await TestCluster.start({ stateMachines: (_, nodeId) => [new Slow(gateOf(nodeId))] });
   await count(0);
   const leader = cluster.leaderOf(0);
@@ -85,11 +85,11 @@ test('a node that has the log gets its vote only when it has executed it, or by 
   const added = leader.addMember(0, 4, cluster.addressOf(4), { timeoutMs: 60_000 });
   await cluster.advance(2_000);
   expect(memberOf(0, 4).role).toBe('learner');
-  gates.get(4)();
+  latches.get(4)();
   await cluster.complete(added);
   await cluster.complete(leader.promote(0, 5, { force: true }));
   expect([4, 5].map((nodeId) => memberOf(0, nodeId).role)).toEqual(['voter', 'voter']);
-  gates.get(5)();
+  latches.get(5)();
 });
 
 describe('a node that is added only to group 0', () => {

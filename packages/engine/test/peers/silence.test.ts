@@ -32,25 +32,25 @@ class Waiting extends Counter {
 
   /** Makes operations wait until the returned function is called. */
   close(): () => void {
-    const { gate, open } = makeGate();
-    this.wait = () => gate;
+    const { latch, open } = makeLatch();
+    this.wait = () => latch;
     return open;
   }
 
   /** The same for queries. */
   closeQueries(): () => void {
-    const { gate, open } = makeGate();
-    this.answers = gate;
+    const { latch, open } = makeLatch();
+    this.answers = latch;
     return open;
   }
 }
 
-const makeGate = (): { readonly gate: Promise<void>; readonly open: () => void } => {
+const makeLatch = (): { readonly latch: Promise<void>; readonly open: () => void } => {
   let open = (): void => {};
-  const gate = new Promise<void>((resolve) => {
+  const latch = new Promise<void>((resolve) => {
     open = resolve;
   });
-  return { gate, open };
+  return { latch, open };
 };
 
 /** Starts a cluster. Returns its leader, the leader's machine, and the events about that machine. */

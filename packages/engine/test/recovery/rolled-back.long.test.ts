@@ -26,7 +26,7 @@ const propose = async (nodeId: number, count: number): Promise<void> => {
 const noticesOf = (nodeId: number): string => cluster.node(nodeId).status().notices.join('\n');
 
 /** Copies the disk of node 3. The node continues after that, and is then crashed. */
-const copyOfThen = async (again: 'in one life' | 'over a restart') => {
+const copyOfThen = async (again: 'in one process' | 'over a restart') => {
   await propose(1, 3);
   const copy = cluster.disk(3).clone();
   await propose(1, 20);
@@ -40,7 +40,7 @@ const copyOfThen = async (again: 'in one life' | 'over a restart') => {
   return copy;
 };
 
-test.each(['in one life', 'over a restart'] as const)(
+test.each(['in one process', 'over a restart'] as const)(
   'a rolled-back disk is refused, %s, even after a restart of all peers; an empty folder repairs it',
   async (again) => {
     await start(1);
@@ -84,7 +84,7 @@ test.each(['in one life', 'over a restart'] as const)(
 
 test('the others no longer report a rolled-back disk once its node is removed', async () => {
   await start(4);
-  const copy = await copyOfThen('in one life');
+  const copy = await copyOfThen('in one process');
   await cluster.complete(cluster.bootOn(3, copy));
   await cluster.until('node 3 is refused', () => noticesOf(1).includes('node 3 is refused here'));
   await cluster.complete(cluster.node(1).removeMember(0, 3));

@@ -4,14 +4,14 @@
  */
 
 import type { MachineRequest, MachineService, Routed } from '../protocol/service.ts';
-import { CallLine, type CallLineParts } from './call-line.ts';
+import { AdmissionQueue, type AdmissionQueueParts } from './admission-queue.ts';
 import { backoffMs, type Call } from './call.ts';
 import { isTransient } from './errors.ts';
 
 /** The most commands that ask for their group at once, or wait for one that does. */
 const WINDOW = 256;
 
-export interface RoutingParts<C extends Call> extends CallLineParts {
+export interface RoutingParts<C extends Call> extends AdmissionQueueParts {
   readonly service: MachineService;
   readonly smId: number;
   /** Hands a call over to its group. */
@@ -26,14 +26,14 @@ interface Turn<C> {
 export class Routing<C extends Call> {
   readonly #parts: RoutingParts<C>;
   /** Commands beyond the window. */
-  readonly #queue: CallLine<C>;
+  readonly #queue: AdmissionQueue<C>;
   /** Commands within the window, in call order. The answers may come in any order. */
   readonly #turns: Turn<C>[] = [];
   #closed: unknown;
 
   constructor(parts: RoutingParts<C>) {
     this.#parts = parts;
-    this.#queue = new CallLine(parts);
+    this.#queue = new AdmissionQueue(parts);
   }
 
   add(call: C, kind: 'command' | 'view'): void {

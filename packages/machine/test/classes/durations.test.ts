@@ -1,7 +1,7 @@
 import { encodeEntry } from '@gaios/machine';
 import { describe, expect, jest, test } from '@jest/globals';
 import { StateMachine, unchecked } from '../../../node/src/index.ts';
-import { gate, start } from '@gaios/test-harness/kinds';
+import { latch, start } from '@gaios/test-harness/kinds';
 import { MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 
 const leasesOn = (Numbers) =>
@@ -93,7 +93,7 @@ test('a duration is not stretched by slow commits while others are being set', a
 });
 
 test('a duration stands still while the group has a quorum, but executes nothing', async () => {
-  const { opened, open } = gate();
+  const { opened, open } = latch();
   class Slow extends StateMachine {
     smId = 2;
     execute = () => opened;

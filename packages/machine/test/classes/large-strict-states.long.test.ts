@@ -7,13 +7,13 @@ import { CONTENTS } from '@gaios/sm-base';
 import { expect, jest, test } from '@jest/globals';
 import { CheckpointStore } from '../../../checkpoint/src/index.ts';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { gate, range, start } from '@gaios/test-harness/kinds';
+import { latch, range, start } from '@gaios/test-harness/kinds';
 
 const ORDERS = 25_000;
 
 /** The work of the kind `stuck` stays at its first pause until `resume` is called. */
 const filled = async (stuck) => {
-  const { open, opened } = gate();
+  const { open, opened } = latch();
   const begun = [];
   const gated = (kind, slices) => {
     begun.push(kind);

@@ -52,7 +52,7 @@ export const answerConsole = async (
   const file = files[path];
   if (file !== undefined) return { code: 200, body: file.text, type: file.type, headers: FILE_HEADERS };
   const refusal =
-    path === '/console/values' ? refusesValues(rules, request) : rules.gate.refusesQuery(request);
+    path === '/console/values' ? refusesValues(rules, request) : rules.access.refusesQuery(request);
   return refusal ?? ('code' in source ? source : dataOf(source, rules, path, query));
 };
 

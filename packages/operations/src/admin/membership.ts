@@ -11,7 +11,7 @@ import {
   type ChangeOptions,
   inStages,
   INSTANCE_MAX,
-  rollOut,
+  changeAllGroups,
   whyNotLeave,
   whyNotLeaveFirst,
 } from '@gaios/engine/internal';
@@ -80,7 +80,7 @@ export const membershipRoutes = {
       try {
         const change = changer(call, operation, all, options, group === 'all');
         const ends = await (group === 'all'
-          ? rollOut(call, operation, all, options, change)
+          ? changeAllGroups(call, operation, all, options, change)
           : inStages(all, change));
         const failed = ends.filter((each) => 'error' in each);
         if (failed.length === ends.length) throw commonError(failed);

@@ -4,7 +4,7 @@
  */
 
 import type { IncomingMessage } from 'node:http';
-import type { Gate } from './access/gate.ts';
+import type { AccessControl } from './access/access-control.ts';
 import type { Answer } from './answer.ts';
 import type { AdminSource } from './source.ts';
 
@@ -16,13 +16,13 @@ export const liveness = (source: AdminSource): Answer => {
 
 /** For every request to a node that has not found its cluster yet. Only those who may read learn why. */
 export const answerWaiting = (
-  gate: Gate,
+  access: AccessControl,
   request: IncomingMessage,
   path: string,
   why: string | undefined,
 ): Answer => {
   if (path === '/live') return { code: 200, body: { live: true } };
-  const refusal = request.method === 'POST' ? undefined : gate.refusesQuery(request);
+  const refusal = request.method === 'POST' ? undefined : access.refusesQuery(request);
   const isTold = why !== undefined && refusal === undefined && request.method !== 'POST';
   const text = `this node has not joined a cluster yet${isTold ? `: ${why}` : ''}`;
   if (path === '/ready')
@@ -31,7 +31,7 @@ export const answerWaiting = (
 };
 
 /**
- * For a request that the gate has refused. Undefined if the refusal stands: wrong credentials must show as such, and
+ * For a request that the access control has refused. Undefined if the refusal stands: wrong credentials must show as such, and
  * `/ready?forRestart=1` would tell when the cluster is easy to stop.
  */
 export const answerStranger = (

@@ -1,6 +1,6 @@
 /**
  * The admin port: shows the state of this node and its groups, and changes members and masters, all in JSON
- * (docs/operating.md). gate.ts decides who may do what. routes.ts lists the endpoints, and console.ts serves
+ * (docs/operating.md). access-control.ts decides who may do what. routes.ts lists the endpoints, and console.ts serves
  * the page for browsers.
  */
 
@@ -27,7 +27,7 @@ import { onlyFields, parseBody, readBody } from './body.ts';
 import { Connections, REQUESTS_MAX } from './access/connections.ts';
 import { answerConsole, isForConsole } from './console.ts';
 import { Download } from './download.ts';
-import { Gate, PROBES, type GateOptions } from './access/gate.ts';
+import { AccessControl, PROBES, type AccessOptions } from './access/access-control.ts';
 import { answerStranger, answerWaiting } from './probes.ts';
 import { Reply } from './reply.ts';
 import { notFound, routes } from './routes.ts';
@@ -59,7 +59,7 @@ export interface AdminOptions {
 export interface AdminPorts extends AdminInternals {
   readonly clock: Pick<Clock, 'monotonicMs' | 'setTimer'>;
   readonly random: Random;
-  readonly nodesOnRecord?: GateOptions['nodesOnRecord'];
+  readonly nodesOnRecord?: AccessOptions['nodesOnRecord'];
 }
 
 type EarlyPorts = Pick<AdminPorts, 'clock' | 'random'> & { readonly whyWaiting?: () => string | undefined };
@@ -81,7 +81,7 @@ export class AdminServer {
   readonly #whyWaiting: () => string | undefined;
   /** Undefined while the node looks for its cluster. */
   #node: { readonly source: AdminSource; readonly ports: AdminPorts } | undefined;
-  readonly #gate: Gate;
+  readonly #access: AccessControl;
   readonly #server: Server;
   readonly #connections = new Connections();
   readonly #needs: ReturnType<typeof needsOf>;
@@ -92,7 +92,7 @@ export class AdminServer {
     this.#clock = ports.clock;
     this.#whyWaiting = ports.whyWaiting ?? (() => undefined);
     const nodesOnRecord = (): readonly PeerAddress[] => this.#node?.ports.nodesOnRecord?.() ?? [];
-    this.#gate = new Gate(
+    this.#access = new AccessControl(
       { token, secret, tls: tls !== undefined, encryptedNetwork, ownName: hostname(), nodesOnRecord },
       ports.clock,
       ports.random,
@@ -157,9 +157,9 @@ export class AdminServer {
     const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
     try {
       const route = routes.get(path);
-      const waiting = this.#node ? undefined : answerWaiting(this.#gate, request, path, this.#whyWaiting());
+      const waiting = this.#node ? undefined : answerWaiting(this.#access, request, path, this.#whyWaiting());
       const shown = waiting ?? this.#node?.ports.console;
-      const inPlainText = this.#gate.refusesPlainText(request, path);
+      const inPlainText = this.#access.refusesPlainText(request, path);
       if (inPlainText !== undefined) reply.answer(inPlainText);
       // A challenge is open to everybody, since it is worthless without the secret.
       else if (path === '/challenge' && request.method === 'GET') this.#challenge(reply);
@@ -182,7 +182,7 @@ export class AdminServer {
 
   get #readingRules(): ReadingRules {
     const { address } = this.#server.address() as AddressInfo;
-    return { gate: this.#gate, isOnLoopback: isLoopbackIp(address), ...this.#needs };
+    return { access: this.#access, isOnLoopback: isLoopbackIp(address), ...this.#needs };
   }
 
   /** A client that never disconnects would occupy one of the few connections for good. */
@@ -202,7 +202,9 @@ export class AdminServer {
     const { source, ports } = this.#node!;
     const route = routes.get(path);
     const hasValues = route !== undefined && 'get' in route && route.hasValues;
-    const refusal = hasValues ? refusesValues(this.#readingRules, request) : this.#gate.refusesQuery(request);
+    const refusal = hasValues
+      ? refusesValues(this.#readingRules, request)
+      : this.#access.refusesQuery(request);
     if (refusal !== undefined) return reply.answer(answerStranger(source, request) ?? refusal);
     if (method !== 'GET' && method !== 'HEAD')
       return reply.answer(failure(405, 'this path accepts only GET and HEAD'));
@@ -218,7 +220,7 @@ export class AdminServer {
   }
 
   #challenge(reply: Reply): void {
-    const challenge = this.#gate.challenge();
+    const challenge = this.#access.challenge();
     if (challenge === undefined)
       return reply.answer(failure(404, 'this node has no `secret`, so it issues no challenges'));
     reply.answer({ code: 200, body: { nodeId: this.#node?.source.nodeId ?? 0, challenge } });
@@ -232,7 +234,7 @@ export class AdminServer {
   ): Promise<void> {
     if (request.method !== 'POST') return reply.answer(failure(405, 'this path accepts only POST'));
     const body = await readBody(request);
-    const refusal = this.#gate.refusesChange(request, body);
+    const refusal = this.#access.refusesChange(request, body);
     if (refusal !== undefined) return reply.answer(refusal);
     if (!this.#connections.keep(request, response)) return reply.answer(failure(503, BUSY));
     const fields = parseBody(body);
@@ -295,7 +297,7 @@ const makeServer = ({ secret, tls }: Pick<AdminOptions, 'secret' | 'tls'>, handl
     connectionsCheckingInterval: CHECK_MS,
   };
   if (tls === undefined && secret === undefined) return createHttp(limits, handler);
-  // Probes have no certificate, and may read. gate.ts checks the certificate before a change.
+  // Probes have no certificate, and may read. access-control.ts checks the certificate before a change.
   const shown = { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3' } as const;
   const contextOf = (pems: TlsSource['current']): object => ({
     ...pems,

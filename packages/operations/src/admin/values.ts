@@ -5,10 +5,10 @@ import { NO_BYTES, parseAddress } from '@gaios/sm-base';
 import { isLoopbackIp } from '@gaios/transport-ws';
 import type { Credential, LogTail } from '../console/data.ts';
 import { failure, type Answer } from './answer.ts';
-import type { Gate } from './access/gate.ts';
+import type { AccessControl } from './access/access-control.ts';
 
 export interface ReadingRules {
-  readonly gate: Gate;
+  readonly access: AccessControl;
   readonly isOnLoopback: boolean;
   readonly valuesNeed: LogTail['valuesNeed'];
   readonly changesNeed: Credential;
@@ -36,9 +36,9 @@ export const mayBeRebound = ({ isOnLoopback }: ReadingRules, { headers }: Incomi
 
 /** Call this in place of the check for reading: whoever may change the cluster may also read, and a proof counts once. */
 export const refusesValues = (rules: ReadingRules, request: IncomingMessage): Answer | undefined => {
-  const { gate, valuesNeed } = rules;
-  if (valuesNeed === 'nothing' && !mayBeRebound(rules, request)) return gate.refusesQuery(request);
-  const refusal = gate.refusesChange(request, NO_BYTES);
+  const { access, valuesNeed } = rules;
+  if (valuesNeed === 'nothing' && !mayBeRebound(rules, request)) return access.refusesQuery(request);
+  const refusal = access.refusesChange(request, NO_BYTES);
   if (refusal === undefined) return undefined;
   const { error } = refusal.body as { readonly error: string };
   return failure(

@@ -25,12 +25,12 @@ export interface Orphans {
 /** Renames the unused states at once, because their group may return while they are being deleted. */
 export const setAsideOrphans = (parent: string, directory: Directory, nowMs: number): Orphans => {
   const { reconciler } = directory;
-  const lives = new Map(directory.show().map(({ groupIdx, life }) => [groupIdx, life]));
+  const incarnations = new Map(directory.show().map(({ groupIdx, life }) => [groupIdx, life]));
   const hasEnded = (groupIdx: number, life: number): boolean =>
     !reconciler.hasData(groupIdx, life) && reconciler.isOver(groupIdx, life);
   /** Either the group is gone from this node, or the same machine has another state for the present incarnation. */
   const isUnused = (groupIdx: number, folder: string, name: string): boolean => {
-    const life = lives.get(groupIdx);
+    const life = incarnations.get(groupIdx);
     if (life === undefined) return false;
     if (hasEnded(groupIdx, life) && !reconciler.hasData(groupIdx, Infinity)) return true;
     const successor = join(parent, `${groupIdx}-${life}`, name);

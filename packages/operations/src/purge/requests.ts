@@ -2,7 +2,7 @@
 
 export const PURGE_TOPIC = 'purge';
 
-export interface GroupLife {
+export interface GroupIncarnation {
   readonly groupIdx: number;
   readonly life: number;
 }
@@ -10,15 +10,18 @@ export interface GroupLife {
 export interface Survey {
   readonly storageId: string;
   /** The groups that the node runs. It `serves` those to which it can propose. */
-  readonly groups: readonly (GroupLife & { readonly serves: boolean; readonly nodeIds: readonly number[] })[];
+  readonly groups: readonly (GroupIncarnation & {
+    readonly serves: boolean;
+    readonly nodeIds: readonly number[];
+  })[];
   /** All groups of the cluster, as far as the node knows. */
-  readonly all: readonly GroupLife[];
+  readonly all: readonly GroupIncarnation[];
   /** When the last complete purge of which this process knows was begun, in ms since 1970; or 0. */
   readonly purgedMs: number;
 }
 
 /** How far a purge has got in one group. Each step adds to it. */
-export interface GroupPlan extends GroupLife {
+export interface GroupPlan extends GroupIncarnation {
   /** The log up to here has all that was deleted before the purge. */
   readonly begunAt?: number;
   /** For each machine, the last event that goes. */
@@ -109,6 +112,6 @@ export const isPurgeRequest = (fields: Readonly<Record<string, unknown>>): boole
     typeof id === 'string' &&
     [timeoutMs, ageMs, beforeMs].every((each) => typeof each === 'number') &&
     Array.isArray(groups) &&
-    groups.every((each: Partial<GroupLife> | null) => Number.isInteger(each?.groupIdx))
+    groups.every((each: Partial<GroupIncarnation> | null) => Number.isInteger(each?.groupIdx))
   );
 };

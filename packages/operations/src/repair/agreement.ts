@@ -23,7 +23,7 @@ export interface Agreement {
 
 const erasOf = ({ concluded }: GroupSight): readonly FormerEra[] => concluded?.configuration.formerEras ?? [];
 /** The incarnation of the group: higher after the group was destroyed and created again. */
-const lifeOf = ({ concluded }: GroupSight): number => concluded?.configuration.life ?? 0;
+const incarnationOf = ({ concluded }: GroupSight): number => concluded?.configuration.life ?? 0;
 const gidOf = ({ concluded }: GroupSight): number => concluded?.configuration.gid ?? 0;
 
 /** @throws GaiosError REPAIR_UNDECIDED if as many folders hold one history as another */
@@ -100,7 +100,7 @@ const ofOneEra = (
 };
 
 const isNewer = (a: GroupSight, b: GroupSight): boolean => {
-  if (lifeOf(a) !== lifeOf(b)) return lifeOf(a) > lifeOf(b);
+  if (incarnationOf(a) !== incarnationOf(b)) return incarnationOf(a) > incarnationOf(b);
   if (erasOf(a).length !== erasOf(b).length) return erasOf(a).length > erasOf(b).length;
   return a.meta.chosenUpTo > b.meta.chosenUpTo;
 };

@@ -1,4 +1,4 @@
-/** Both ends of the line between a node and one of its readers. A reader gets one job at a time, and answers each. */
+/** Both ends of the channel between a node and one of its readers. A reader gets one job at a time, and answers each. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -7,7 +7,7 @@ import type { Definition, MachineStatus, VersionRecord } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import type { SwitchTrial } from '@gaios/machine/internal';
 import type { Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
-import { OWN_WORK, type Called, type Rollout } from '../machines/rollout.ts';
+import { OWN_WORK, type Called, type Upgrader } from '../machines/upgrader.ts';
 import { Switches } from '../releases/switches.ts';
 import type { ReleasedReplica, Targets } from '../releases/targets.ts';
 import { Upgrades } from './upgrades.ts';
@@ -20,7 +20,7 @@ export class AdoptingSwitches extends Switches implements ReleasedReplica {
   /** The history as of the last switch, since a stalled replica cannot read its state. */
   #lastHistory: readonly VersionRecord[] = [];
 
-  constructor(machine: Rollout['machine'], targets: Targets) {
+  constructor(machine: Upgrader['machine'], targets: Targets) {
     super(machine, targets);
     this.#targets = targets;
   }

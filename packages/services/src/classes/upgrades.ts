@@ -13,14 +13,14 @@ import { reasonOf } from '@gaios/engine/internal';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../machines/key-groups.ts';
 import { codeFor, commonCommands, hasVersion, nodesInWords, type Survey } from '../machines/peer-code.ts';
 import type { Code, Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
-import { ASK_AGAIN_MS, hasManualUpgrade, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
+import { ASK_AGAIN_MS, hasManualUpgrade, OWN_WORK, Upgrader, type Called } from '../machines/upgrader.ts';
 import { KEPT_FACTOR, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { identityOf } from '../machines/trials/upgrade-trials.ts';
 
 /** Views and feeds run on one node, so the other nodes need not have them. */
 const isRead = (kind: Called): boolean => kind === 'view' || kind === 'feed';
 
-export class Upgrades extends Rollout {
+export class Upgrades extends Upgrader {
   /** A slow trial can cost this node its connection or its leadership, so its answer is kept for whoever asks next. */
   #slowTrial: { to: string; untilMs: number; answer: NodeAnswer<'tryUpgrade'> } | undefined;
   /** The commands of this version that the log has recorded, as last read. */
@@ -61,7 +61,7 @@ export class Upgrades extends Rollout {
     if (isRead(kind) || this.#isRecorded(definition, name)) return definition;
     const survey = await this.within(options, this.#record(definition));
     if (this.#isRecorded(definition, name) || machine.inForce() !== definition)
-      return machine.rollout.prepare(kind, name, options);
+      return machine.upgrader.prepare(kind, name, options);
     const lacking = nodesWhere(survey, (code) => codeFor(code, definition)?.commands.includes(name) !== true);
     throw this.#lackedBy(lacking, name);
   }
@@ -187,7 +187,7 @@ export class Upgrades extends Rollout {
   }
 
   protected schedule(): void {
-    this.machine.rollout.review();
+    this.machine.upgrader.review();
   }
 
   stop(): void {

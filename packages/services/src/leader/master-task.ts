@@ -33,7 +33,7 @@ export class MasterTaskRunner {
   }
 
   /** The incarnation of the group. Undefined until the replica is bootstrapped, because its options may name the wrong one. */
-  get bootstrappedLife(): number | undefined {
+  get bootstrappedIncarnation(): number | undefined {
     return this.#group.gid === 0 ? undefined : this.#group.bootstrap.life;
   }
 

@@ -89,7 +89,8 @@ export class MasterTasks {
   ended(groupIdx: number): void {
     const runners = this.#runners.get(groupIdx);
     this.#runners.delete(groupIdx);
-    for (const each of this.#ofGroup.get(groupIdx) ?? []) each.life ??= runners?.get(each)?.bootstrappedLife;
+    for (const each of this.#ofGroup.get(groupIdx) ?? [])
+      each.life ??= runners?.get(each)?.bootstrappedIncarnation;
     for (const runner of runners?.values() ?? []) runner.stop();
   }
 

@@ -152,7 +152,7 @@ export class MessageRelay implements Due {
 
   /** The group was destroyed, or a restore has left it out, or this node has not heard of it yet. */
   #seemsGone({ groupIdx, life }: Channel): boolean {
-    return life !== undefined && this.#receivers.lifeOf(groupIdx) !== life;
+    return life !== undefined && this.#receivers.incarnationOf(groupIdx) !== life;
   }
 
   /**
@@ -163,7 +163,7 @@ export class MessageRelay implements Due {
     const { groupIdx, smId, life, previous, concluded, stopped } = channel;
     if (life === undefined) return this.#findReceiver(channel);
     if (this.#seemsGone(channel))
-      return (await this.#receivers.lifeNow(groupIdx, ATTEMPT)) === life
+      return (await this.#receivers.incarnationNow(groupIdx, ATTEMPT)) === life
         ? undefined
         : { step: 'destroyed', life };
     if (stopped !== undefined) throw mismatch(channel);
@@ -195,7 +195,7 @@ export class MessageRelay implements Due {
       // The node that was asked may not have heard of a new group yet.
       const isMissing =
         code === 'UNKNOWN_GROUP'
-          ? (await receivers.lifeNow(groupIdx, ATTEMPT)) === undefined
+          ? (await receivers.incarnationNow(groupIdx, ATTEMPT)) === undefined
           : code === 'UNKNOWN_STATE_MACHINE' || code === 'UNKNOWN_NAME';
       if (code === undefined || !isMissing) throw error;
       return { step: 'refuse', code, upTo };

@@ -39,17 +39,17 @@ export class Receivers implements NodeService {
   }
 
   /** The incarnation of a group, as far as this node knows. Undefined if there is no such group. */
-  lifeOf(groupIdx: number): number | undefined {
+  incarnationOf(groupIdx: number): number | undefined {
     return this.#context.directory.exists(groupIdx)
       ? (this.#context.directory.entryOf(groupIdx)?.life ?? 0)
       : undefined;
   }
 
   /** The same by a linearizable read. */
-  async lifeNow(groupIdx: number, options: AttemptOptions): Promise<number | undefined> {
+  async incarnationNow(groupIdx: number, options: AttemptOptions): Promise<number | undefined> {
     const directory = this.#context.groups.at(0);
     if (directory === undefined) throw this.#context.directory.absence(0);
     await directory.read(options);
-    return this.lifeOf(groupIdx);
+    return this.incarnationOf(groupIdx);
   }
 }

@@ -47,7 +47,7 @@ export const refuseBypass = (
   throw new GaiosError('FORBIDDEN', detail, { facts: { ...facts, name }, outcome: 'not-executed' });
 };
 
-/** The share of its life that a key may lose to an agreed time that is ahead. */
+/** The share of its lifetime that a key may lose to an agreed time that is ahead. */
 const LOST_SHARE_MAX = 1 / 10;
 
 /**
@@ -66,8 +66,8 @@ export const refuseEarlyExpiry = (
   const leadMs = Math.round(group.timestamps.leadMs());
   if (leadMs === 0) return;
   const { expiresAt = Infinity } = Object(decodeValue(argument)) as { readonly expiresAt?: number };
-  const lifeMs = expiresAt - group.timestamps.presentMs();
-  if (!(lifeMs > 0 && leadMs > lifeMs * LOST_SHARE_MAX)) return;
+  const lifetimeMs = expiresAt - group.timestamps.presentMs();
+  if (!(lifetimeMs > 0 && leadMs > lifetimeMs * LOST_SHARE_MAX)) return;
   const detail = `the agreed time of group ${facts.groupIdx} is ${Math.ceil(leadMs / 1_000)} s ahead of the clocks, so this key would expire too early. Use ttlMs in place of expiresAt, or stop the group's voters for that long`;
   throw new GaiosError('CLOCK_AHEAD', detail, { facts: { ...facts, name, leadMs }, outcome: 'not-executed' });
 };

@@ -13,7 +13,7 @@ import type { TrialRequests } from '../machines/trials/trial-requests.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import { nodesInWords } from '../machines/peer-code.ts';
 import type { Decision } from '../machines/requests.ts';
-import { OWN_WORK } from '../machines/rollout.ts';
+import { OWN_WORK } from '../machines/upgrader.ts';
 import type { PeerReleases, ReleaseSurvey } from './peer-releases.ts';
 import { RELEASES_SM_ID, type RegistryEntry } from './registry.ts';
 import type { ReleasedMachines } from './released-machines.ts';

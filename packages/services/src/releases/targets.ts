@@ -10,7 +10,7 @@ import type { ReleasesStatus, ReleaseWait } from '../api/release-types.ts';
 import type { PeerAsker } from '../machines/trials/all-groups.ts';
 import { TrialRequests } from '../machines/trials/trial-requests.ts';
 import type { Decision } from '../machines/requests.ts';
-import { ASK_AGAIN_MS, hasManualUpgrade } from '../machines/rollout.ts';
+import { ASK_AGAIN_MS, hasManualUpgrade } from '../machines/upgrader.ts';
 import { choose, proposeToRegistry, readRegistry, type ChoiceParts, type Outcome } from './choice.ts';
 import { OwnCalls } from './own-calls.ts';
 import { PeerReleases } from './peer-releases.ts';

@@ -139,8 +139,8 @@ const boundAfter = (
   const diedAt = isOfLast ? unfinished : undefined;
   // A process that has not written the ledger may not have read it either.
   const last = own?.boot === boot - 1 ? own : undefined;
-  const gates = last?.suspects.filter((each) => each.groupIdx === groupIdx && each.isGivenUp) ?? [];
-  const ofLast = diedAt ?? gates.toSorted(comparePositions)[0] ?? ofLog;
+  const stops = last?.suspects.filter((each) => each.groupIdx === groupIdx && each.isGivenUp) ?? [];
+  const ofLast = diedAt ?? stops.toSorted(comparePositions)[0] ?? ofLog;
   const ofEarlier = diedAt?.isFirstRun === true ? diedAt : (last?.bounds[groupIdx] ?? ofLog);
   const { instanceId, batchIndex } = comparePositions(ofLast, ofEarlier) > 0 ? ofLast : ofEarlier;
   return { instanceId, batchIndex };

@@ -4,7 +4,7 @@ import type { ControlledGroup } from '@gaios/engine/internal';
 import { comparePositions } from '@gaios/machine/internal';
 import { isCount } from '@gaios/sm-base/internal';
 import type { DurableLedger } from './durable-ledger.ts';
-import type { Gate } from './gate.ts';
+import type { SkipFilter } from './skip-filter.ts';
 import { DEATHS_MAX, isListOf, isHandlerId, isSame, isSkipRecord, withStuck } from './ledger.ts';
 import type { Ledger, HandlerId, SkipRecord, StuckHandler } from './ledger.ts';
 
@@ -64,13 +64,13 @@ export const ledgerAfter = (ledger: Ledger, question: Question): Ledger | undefi
 
 /** One replica's part in deciding a skip: it says how far it is, and promises and accepts as a Paxos acceptor does. */
 export class SkipAcceptor {
-  readonly #gate: Gate;
+  readonly #filter: SkipFilter;
   readonly #group: ControlledGroup;
   readonly #ledger: DurableLedger;
 
-  constructor(gate: Gate, ledger: DurableLedger) {
-    this.#gate = gate;
-    this.#group = gate.machine.group;
+  constructor(filter: SkipFilter, ledger: DurableLedger) {
+    this.#filter = filter;
+    this.#group = filter.machine.group;
     this.#ledger = ledger;
   }
 
@@ -81,12 +81,12 @@ export class SkipAcceptor {
     const standing = handlerId === undefined ? 'unsure' : this.#progressAt(handlerId);
     const agrees = (standing === 'before' || standing === 'unsure') && this.#act(question);
     const answer = {
-      storageId: this.#gate.machine.shared.self.storageId,
+      storageId: this.#filter.machine.shared.self.storageId,
       gid,
       version: view.configuration.version,
       nodeIds: members.map(({ nodeId }) => nodeId),
-      givenUp: this.#gate.givenUp,
-      waitsAt: this.#gate.waitsAt,
+      givenUp: this.#filter.givenUp,
+      waitsAt: this.#filter.waitsAt,
       skips: this.#ledger.newest.skips.filter(({ nonce }) => nonce === handlerId?.nonce),
       standing,
       agrees,
@@ -97,7 +97,7 @@ export class SkipAcceptor {
 
   #progressAt(handlerId: HandlerId): EntryProgress {
     const { executor, view } = this.#group;
-    const { replica, serves } = this.#gate.machine;
+    const { replica, serves } = this.#filter.machine;
     if (executor.executedUpTo >= handlerId.instanceId) return serves ? 'finished' : 'passed';
     if (executor.contains(handlerId.smId, handlerId.instanceId) || replica.skipping.hasPassed(handlerId))
       return 'passed';
@@ -111,7 +111,7 @@ export class SkipAcceptor {
 
   #act(question: Question): boolean {
     if (question.step === 'load') {
-      this.#gate.load(question.places[0] as HandlerId);
+      this.#filter.load(question.places[0] as HandlerId);
       return true;
     }
     const next = ledgerAfter(this.#ledger.newest, question);

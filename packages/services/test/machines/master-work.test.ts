@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { placementOf } from '@gaios/engine/internal';
-import { gate, MemoryList, range, start } from '@gaios/test-harness/kinds';
+import { latch, MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 test('timers that are not due put nothing into the log', async () => {
   const node = { tuning: { compareIntervalMs: 0 } };
@@ -195,10 +195,10 @@ test('a task that throws starts again each second, until it is ended', async () 
   expect(signals.map(({ aborted }) => aborted)).toEqual(range(3).map(() => true));
 });
 
-test('a task does not start again before its last run has ended, also in a new life of the group', async () => {
+test('a task does not start again before its last run has ended, also in a new incarnation of the group', async () => {
   const { cluster, leader, done } = await start(MemoryList, { voters: 1 });
   const create = () => done(leader.createGroup({ groupIdx: 1, members: [1], kind: '' }));
-  const { open, opened } = gate();
+  const { open, opened } = latch();
   let runs = 0;
   await create();
   leader.whileMaster(({ groupIdx }) => groupIdx === 1 && ++runs && opened);

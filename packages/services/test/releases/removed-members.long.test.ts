@@ -3,7 +3,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import type { StateMachine } from '@gaios/sm-base';
 import { LogMachine } from '@gaios/test-harness/checkpoint-cluster';
-import { gate } from '@gaios/test-harness/kinds';
+import { latch } from '@gaios/test-harness/kinds';
 import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
 
 const start = fleets();
@@ -68,7 +68,7 @@ describe('a replica that was removed from its group', () => {
     await cluster.advance(10_000);
     if (cluster.leaderOf(1).nodeId !== 1) await cluster.complete(cluster.leaderOf(1).transferMaster(1, 1));
     const machines = [1, 2, 3].map(() => new LogMachine(2));
-    const { opened, open } = gate();
+    const { opened, open } = latch();
     jest.spyOn(machines[2], 'execute').mockImplementation(() => opened.then(() => 1));
     for (const [at, machine] of machines.entries()) cluster.node(at + 1).addStateMachine(1, machine);
     await cluster.complete(cluster.node(1).propose(1, Buffer.from('entry'), 2));

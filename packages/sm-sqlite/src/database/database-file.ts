@@ -13,7 +13,7 @@ import { GaiosError } from '@gaios/sm-base';
 
 import { nothingWritten } from '../base/errors.ts';
 import { PAGE_BYTES, type Settings } from '../base/settings.ts';
-import { walBytesOf } from './reader-gate.ts';
+import { walBytesOf } from './reader-admission.ts';
 import { FRAME_BYTES, HEADER_BYTES, pagesInWal, readFully } from './wal.ts';
 
 export interface Watcher {

@@ -31,8 +31,8 @@ interface Input {
   readonly column: Param['encoder'] | undefined;
 }
 
-/** A trial of the function, in which it gets `value` instead of the stand-in for `path`. */
-interface Trial {
+/** A run of the function in which it gets `value` instead of the stand-in for `path`. */
+interface Variation {
   readonly path: Path;
   readonly value: null | 0;
 }
@@ -61,8 +61,8 @@ export const misuseOfPrepare = (what: string): TypeError =>
 export const compileCheckedQuery = (source: QuerySource): Compiled => {
   const compiled = compileWithStandIns(source);
   const { sql, paths, inputs } = compiled;
-  const differs = (trial?: Trial): boolean =>
-    outlineOfQuery(compileWithStandIns(source, trial), trial) !== outlineOfQuery(compiled, trial);
+  const differs = (variation?: Variation): boolean =>
+    outlineOfQuery(compileWithStandIns(source, variation), variation) !== outlineOfQuery(compiled, variation);
   if (differs()) throw misuseOfPrepare('make an id or a random value. Pass it as an argument');
   // Drizzle takes a stand-in in `inArray` for a subquery, and writes ` in ?`. Quoted text is left out of the search.
   if (sql.replaceAll(/'[^']*'|"[^"]*"/g, '').includes(' in ?'))
@@ -91,23 +91,24 @@ export const compileCheckedQuery = (source: QuerySource): Compiled => {
 };
 
 /**
- * Describes the SQL and its parameters, leaving out what the trial replaces. The description must be the same with and
- * without that trial. The offset is left out, too, since Drizzle omits an offset of 0 or null.
+ * Describes the SQL and its parameters, leaving out what the variation replaces. The description must be the same with and
+ * without that variation. The offset is left out, too, since Drizzle omits an offset of 0 or null.
  */
-const outlineOfQuery = ({ sql, parameters }: Compiled, trial: Trial | undefined): string => {
+const outlineOfQuery = ({ sql, parameters }: Compiled, variation: Variation | undefined): string => {
   const kept = parameters.filter(
     ({ path, constant }) =>
-      trial === undefined || (path ? !isWithinArgumentPath(path, trial.path) : constant !== trial.value),
+      variation === undefined ||
+      (path ? !isWithinArgumentPath(path, variation.path) : constant !== variation.value),
   );
   return JSON.stringify([sql.replaceAll(' offset ?', ''), kept], (_, each) =>
     typeof each === 'bigint' ? `${each}` : each,
   );
 };
 
-const compileWithStandIns = ({ dialect, build, table }: QuerySource, trial?: Trial): Compiled => {
+const compileWithStandIns = ({ dialect, build, table }: QuerySource, variation?: Variation): Compiled => {
   const paths = new Map<unknown, Path>();
   const standIn = (path: Path): unknown => {
-    if (trial !== undefined && isWithinArgumentPath(path, trial.path)) return trial.value;
+    if (variation !== undefined && isWithinArgumentPath(path, variation.path)) return variation.value;
     const proxy = new Proxy({}, trapsOfStandIn(dialect, path, standIn));
     paths.set(proxy, path);
     return proxy;

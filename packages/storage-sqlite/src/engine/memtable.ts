@@ -79,7 +79,7 @@ export class Memtable implements FrameVisitor {
     if (this.#group) this.#group.touched = true;
   }
 
-  /** Deletes only the records known so far. Records of the group's next life may follow at once. */
+  /** Deletes only the records known so far. Records of the group's next incarnation may follow at once. */
   drop(): void {
     if (!this.#group) return;
     this.#group.meta = undefined;

@@ -10,7 +10,7 @@ import { namesNode } from '../tls.ts';
 import type { TlsSource } from './tls-source.ts';
 import { certificatesOf } from './pem.ts';
 import { TlsReloader, type Log, type Reading } from './tls-files.ts';
-import { whyTlsRefuses } from './trial.ts';
+import { whyTlsRefuses } from './self-test.ts';
 import type { TlsFiles, TlsOptions } from './types.ts';
 
 const DAY_MS = 86_400_000;
@@ -25,7 +25,7 @@ interface Chain {
   /** The certificate of this node, and those of its issuers as far as they are known. */
   readonly certificates: readonly [X509Certificate, ...X509Certificate[]];
   readonly isTrusted: boolean;
-  /** Why a trial handshake has failed. */
+  /** Why the handshake of the self-test has failed. */
   readonly refusal?: string | undefined;
 }
 

@@ -40,7 +40,7 @@ export const by = (
   bug('autopilot', does, { by: 'platform', episode, given: { ...PLAIN, ...given } }, ...change);
 
 const policy = autopilot('autopilot/policy');
-const gates = autopilot('autopilot/gates');
+const permits = autopilot('autopilot/permits');
 const handOver = autopilot('autopilot/hand-over');
 const joining = autopilot('autopilot/joining');
 
@@ -74,7 +74,7 @@ export const autopilotBugs = {
     'all nodes stop',
     { hasDisks: true, asksNode: true, graceMs: 90_000 },
     'nodes that all stop at once wait for each other to take their votes',
-    { file: gates, find: 'return isSomeoneComing || ', replace: 'return true || ' },
+    { file: permits, find: 'return isSomeoneComing || ', replace: 'return true || ' },
     {
       file: handOver,
       find: 'nowMs < this.#beganMs + handOverMs',
@@ -143,7 +143,7 @@ export const autopilotBugs = {
     { groupCount: 2, largeGroups: [1], bytesPerMs: 300 },
     'a new node is ready before it holds the votes that were waiting for it',
     {
-      file: gates,
+      file: permits,
       find: 'groups.find(lacksVoter);',
       replace: 'groups.find(({ voters }) => voters.length < 2);',
     },

@@ -97,13 +97,13 @@ export const orderBugs = {
   ),
   'cancellation-ignored': bug(
     'order',
-    "a node keeps a client's cancelled command in the line",
+    "a node keeps a client's cancelled command in the queue",
     order({ patterns: [LEAVING], smIds: [ON_BYTES] }),
     { file: services('clients/connection'), find: 'this.#cancellable.get(id)?.abort();', replace: ';' },
   ),
   'cancelled-batch-stays': bug(
     'order',
-    'a cancelled command stays in the line if it may share an entry',
+    'a cancelled command stays in the queue if it may share an entry',
     order({ patterns: [LEAVING], smIds: [FIRST_LEDGER] }),
     {
       file: services('machines/commands/batches'),

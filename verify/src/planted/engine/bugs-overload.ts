@@ -7,7 +7,7 @@ const SHEDDER = 'packages/overload/src/load-shedder.ts';
 export const overloadBugs = {
   'refusal-with-time-left': bug(
     'trouble',
-    'a line that stands refuses calls that have most of their time left',
+    'an overloaded queue refuses calls that have most of their time left',
     { by: 'trouble', cause: 'overload' },
     {
       file: SHEDDER,

@@ -24,8 +24,8 @@ const SHORT_LOG: Partial<Plan> = {
   tuning: { ...TUNING, checkpointEveryInstances: 40, holdLogCount: 10, cleanSettleMs: 5_000 },
 };
 
-const noTrial = {
-  file: engine('audits/bytes/state-trial'),
+const noStartupCheck = {
+  file: engine('audits/bytes/startup-check'),
   find: 'isMajority(this.#judges.length,',
   replace: 'isMajority(0,',
 };
@@ -65,12 +65,12 @@ export const recoveryBugs = {
     'image that misreads checkpoints',
     SHORT_LOG,
     'a new node is fit before its state has been compared',
-    noTrial,
+    noStartupCheck,
   ),
   'changed-execute-is-fit': by(
     'image that drops commands',
     { hasDisks: true, asksNode: true },
     'a node that restarts on its disk is ready before its state has been compared',
-    noTrial,
+    noStartupCheck,
   ),
 } satisfies Record<string, PlantedBug>;

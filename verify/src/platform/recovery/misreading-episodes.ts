@@ -27,7 +27,7 @@ const makeCheckpoints = async (platform: Platform): Promise<void> => {
 };
 
 /** Returns the check that no replica with a wrong state gets its node ready, or gets a vote. It throws SimViolation. */
-const watchTrials = (platform: Platform): (() => void) => {
+const watchStartupChecks = (platform: Platform): (() => void) => {
   const { site, history } = platform;
   const votersOf = (groupIdx: number): string[] =>
     votersIn(history.groups.get(groupIdx)?.members ?? []).map(({ storageId }) => storageId);
@@ -82,9 +82,9 @@ const misreading = (drops: NonNullable<Image['drops']>) =>
       const { site, writers } = platform;
       await fillJournals(platform);
       if (drops === 'checkpoints') await makeCheckpoints(platform);
-      // A bug that shows only in new commands would pass any trial.
+      // A bug that shows only in new commands would pass any startup check.
       writers.isWriting = drops === 'checkpoints' && site.random.chance(0.5);
-      const check = watchTrials(platform);
+      const check = watchStartupChecks(platform);
       rollOut(platform, { drops });
       for (const endMs = site.nowMs + site.random.between(0.4, 1) * WATCH_MS; site.nowMs < endMs; check())
         await site.pass(LOOK_MS);

@@ -4,7 +4,7 @@
 export const RESULTS = 'results';
 /** A row without a hash. It says that the machine had a proposer's `smCtx`, which may explain other results. */
 export const CONTEXT = 'context';
-/** The state of a machine after it has loaded its own snapshot (snapshot-trial.ts). No round has this aspect. */
+/** The state of a machine after it has loaded its own snapshot (snapshot-check.ts). No round has this aspect. */
 export const SNAPSHOT = 'snapshot';
 
 /** Whether this aspect says nothing about the state, whether the replicas agree in it or not. */

@@ -41,9 +41,9 @@ export class ResultChecks {
     this.#comparers = comparers;
   }
 
-  /** Call when a round has heard a report. Before the end of the trial, the results are those of a log that other code has executed. */
+  /** Call when a round has heard a report. Before the end of the startup check, the results are those of a log that other code has executed. */
   heard(round: Round): void {
-    const isLive = round.instanceId > this.#comparers.forks.trialEndedAt;
+    const isLive = round.instanceId > this.#comparers.forks.checkEndedAt;
     if (this.round !== undefined || !isLive || this.#differing(round).length === 0) return;
     this.round = round;
     void this.#followUp(round).finally(() => (this.round = undefined));

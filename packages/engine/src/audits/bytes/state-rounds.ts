@@ -9,7 +9,7 @@ import type { Due } from '../../util/deadlines.ts';
 import type { ComparedMachine, ComparedMachines } from '../compared-machine.ts';
 import type { Compare, HashRow } from '../comparison-values.ts';
 import type { Forks } from '../forks.ts';
-import { TRIAL_LIMITS, type Asker } from '../../util/hash-turns.ts';
+import { CHECK_LIMITS, type Asker } from '../../util/hash-turns.ts';
 import { proposeAuditValue } from '../propose.ts';
 import { isMajority } from '../round.ts';
 import type { AuditParts } from '../types.ts';
@@ -103,7 +103,7 @@ export class StateRounds implements Due, Asker {
     else this.progressed();
   }
 
-  /** Asks for the round of a trial. Resolves with its instance, if there is such a round. Never rejects. */
+  /** Asks for the round of a startup check. Resolves with its instance, if there is such a round. Never rejects. */
   async askAtOnce(): Promise<number | undefined> {
     const { liveness } = this.#parts;
     const { slow } = liveness.hashes;
@@ -153,7 +153,7 @@ export class StateRounds implements Due, Asker {
 
   #hashable(smIds: readonly number[], instanceId: number, isUrgent: boolean): ComparedMachine[] {
     const { group, hashTurns } = this.#parts;
-    if (hashTurns.hasJustSpent(this.limitMs * (isUrgent ? TRIAL_LIMITS : 1))) return [];
+    if (hashTurns.hasJustSpent(this.limitMs * (isUrgent ? CHECK_LIMITS : 1))) return [];
     // A machine with a state of its own may be ahead of the log.
     return this.#compared.filter(
       ({ smId }) => smIds.includes(smId) && !group.executor.contains(smId, instanceId - 1),
@@ -241,7 +241,7 @@ export class StateRounds implements Due, Asker {
     // The hash may have needed something that the program has set up since, and only a round makes this node ready.
     const { executor, groupIdx } = this.#parts.group;
     const throws = this.#parts.liveness.hashes.throwing.has(groupIdx);
-    if (throws || this.#forks.failedTrial !== undefined) return this.smIds;
+    if (throws || this.#forks.failedCheck !== undefined) return this.smIds;
     return this.smIds.filter(
       (smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0),
     );

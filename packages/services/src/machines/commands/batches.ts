@@ -3,7 +3,7 @@
  * executor. They wait until the running code and the promises that it has settled are done. While several sessions call
  * at once, their commands linger, since other connections may have more.
  *
- * An entry that has to wait in the group's line holds the commands of only one caller, so that callers take turns. If
+ * An entry that has to wait in the group's admission queue holds the commands of only one caller, so that callers take turns. If
  * one of them is cancelled, the entry is dropped, and the handle sends the others again.
  */
 
@@ -35,11 +35,11 @@ interface Batch {
   readonly lane: Lane;
   /** The ids of the lanes of all its commands. */
   readonly laneIds: string[];
-  /** Those of its commands, unless it skips the line. */
+  /** Those of its commands, unless it skips the queue. */
   signals: AbortSignal[] | undefined;
   readonly mayLeave: boolean;
   /** The log had room for it when it was opened. */
-  readonly skipsLine: boolean;
+  readonly skipsQueue: boolean;
   readonly openedMs: number;
   readonly firstTimeoutMs: number;
   timeoutMs: number;
@@ -89,13 +89,13 @@ export class CommandBatches implements BatchHolder {
   propose(command: CommandEntry, origin: Origin, options: CommandOptions, lane: Lane): Promise<Reply> {
     const { tuning, proposals } = this.#machine.group;
     const last = this.#open.at(-1);
-    const skipsLine = (): boolean =>
-      last?.skipsLine !== false && proposals.takesAtOnce(this.#open.length + 1, this.#openCommands + 1);
+    const skipsQueue = (): boolean =>
+      last?.skipsQueue !== false && proposals.takesAtOnce(this.#open.length + 1, this.#openCommands + 1);
     // Commands that each fit the limit of a value must not exceed it together.
     const hasRoom = tuning.valueBytesMax >= 4 * BYTES_MAX;
     const { signal } = options;
     // A caller on this node waits for the end of its call. Without a session, nobody would send the other commands again.
-    const isAlone = signal !== undefined && (command.session === '' ? !skipsLine() : lane.isRemote !== true);
+    const isAlone = signal !== undefined && (command.session === '' ? !skipsQueue() : lane.isRemote !== true);
     if (!hasRoom || isAlone || lane.isUrgent === true || !this.#quick.has(command.name)) {
       this.flush();
       const entry: Entry = { kind: 'commands', commands: [command], ...origin };
@@ -104,20 +104,20 @@ export class CommandBatches implements BatchHolder {
       return reply.then(this.#explained);
     }
     this.#flushLater(command.session);
-    // The caller's commands for another machine may have entered the line since the batch was opened.
+    // The caller's commands for another machine may have entered the queue since the batch was opened.
     const mayJoin =
-      last?.skipsLine === true
-        ? !proposals.hasLine && this.#ofGroup.mayShare(last.lane, lane)
+      last?.skipsQueue === true
+        ? !proposals.hasQueue && this.#ofGroup.mayShare(last.lane, lane)
         : last?.lane.id === lane.id;
     const fits = last && mayJoin && this.#fits(last, command, origin, options);
-    const batch = last && fits ? last : this.#begin(origin, options, lane, skipsLine());
+    const batch = last && fits ? last : this.#begin(origin, options, lane, skipsQueue());
     const part = batch.parts.at(-1);
     if (part !== undefined && continues(part, command, origin)) part.commands.push(command);
     else {
       batch.parts.push({ kind: 'commands', commands: [command], owner: origin.owner, caller: origin.caller });
       batch.laneIds.push(lane.id);
     }
-    if (signal !== undefined && !batch.skipsLine) (batch.signals ??= []).push(signal);
+    if (signal !== undefined && !batch.skipsQueue) (batch.signals ??= []).push(signal);
     this.#openCommands++;
     batch.bytes += bytesOf(command, origin);
     batch.timeoutMs = Math.min(batch.timeoutMs, options.timeoutMs);
@@ -132,7 +132,7 @@ export class CommandBatches implements BatchHolder {
     const batches = this.#open;
     this.#open = [];
     for (const batch of batches) {
-      const { version, parts, lane, skipsLine, callers, openedMs, signals, mayLeave } = batch;
+      const { version, parts, lane, skipsQueue, callers, openedMs, signals, mayLeave } = batch;
       const timeoutMs = Math.max(1, Math.ceil(openedMs + batch.timeoutMs - nowMs));
       const { commands, owner, caller } = parts[0] as Part;
       const entry: Entry =
@@ -141,7 +141,7 @@ export class CommandBatches implements BatchHolder {
           : { version, kind: 'shared', parts };
       try {
         const options = { timeoutMs, signal: signals && AbortSignal.any(signals), mayLeave };
-        this.#machine.proposeCommands(entry, options, lane, callers.length, skipsLine).then(
+        this.#machine.proposeCommands(entry, options, lane, callers.length, skipsQueue).then(
           (reply) => this.#replied(batch, reply),
           (error: unknown) => this.#failed(batch, signals === undefined ? error : asDropped(error)),
         );
@@ -215,7 +215,7 @@ export class CommandBatches implements BatchHolder {
     { timeoutMs, mayLeave = false }: CommandOptions,
   ): boolean {
     return (
-      (batch.skipsLine || mayLeave === batch.mayLeave) &&
+      (batch.skipsQueue || mayLeave === batch.mayLeave) &&
       batch.callers.length < COMMANDS_MAX &&
       batch.bytes + bytesOf(command, origin) <= BYTES_MAX &&
       origin.version === batch.version &&
@@ -237,7 +237,7 @@ export class CommandBatches implements BatchHolder {
     { version }: Origin,
     { timeoutMs, mayLeave = false }: CommandOptions,
     lane: Lane,
-    skipsLine: boolean,
+    skipsQueue: boolean,
   ): Batch {
     const batch: Batch = {
       version,
@@ -246,7 +246,7 @@ export class CommandBatches implements BatchHolder {
       laneIds: [],
       signals: undefined,
       mayLeave,
-      skipsLine,
+      skipsQueue,
       openedMs: this.#machine.shared.clock.monotonicMs(),
       firstTimeoutMs: timeoutMs,
       timeoutMs,

@@ -20,7 +20,7 @@ export const laneOf = (request: CallRequest<'command'>, order: Lane['order']): L
     ? UNORDERED
     : { id: laneIdOf(request), order, isUrgent: request.isUrgent, isRemote: request.lane !== undefined };
 
-/** Views have a line of their own, which promises no order. */
+/** Views have a queue of their own, which promises no order. */
 export const viewLaneOf = (request: CallRequest<'view'>): Lane => ({
   id: callerOf(request),
   order: 'none',

@@ -26,11 +26,11 @@ const keyOf = (request: CallRequest<'command'>): string => `${request.groupIdx}/
 
 export class CommandOrder {
   /** By group and caller, in the order of arrival. A caller without waiting commands has no entry. */
-  readonly #lines = new Map<string, Waiting[]>();
+  readonly #queues = new Map<string, Waiting[]>();
 
   /** Whether a command must take a turn even if it needs no wait of its own. */
   mustWait(request: CallRequest<'command'>, sequence: Sequence): boolean {
-    return this.#lines.size > 0 && this.#predecessor(keyOf(request), sequence) !== undefined;
+    return this.#queues.size > 0 && this.#predecessor(keyOf(request), sequence) !== undefined;
   }
 
   /** Call it when the command arrives, before anything is awaited. Commands without a session have no order. */
@@ -39,15 +39,15 @@ export class CommandOrder {
     if (sequence === undefined) return undefined;
     const id = keyOf(request);
     const ready = this.#predecessor(id, sequence)?.passed;
-    const line = this.#lines.get(id) ?? [];
+    const queue = this.#queues.get(id) ?? [];
     let leave!: () => void;
     const passed = new Promise<void>((resolve) => (leave = () => resolve(ready))).then(() => {
-      line.splice(line.indexOf(waiting), 1);
-      return void (line.length === 0 && this.#lines.delete(id));
+      queue.splice(queue.indexOf(waiting), 1);
+      return void (queue.length === 0 && this.#queues.delete(id));
     });
     const waiting: Waiting = { sequence, passed };
-    line.push(waiting);
-    this.#lines.set(id, line);
+    queue.push(waiting);
+    this.#queues.set(id, queue);
     return { ready, leave };
   }
 
@@ -55,6 +55,6 @@ export class CommandOrder {
   #predecessor(id: string, { session, number, floor }: Sequence): Waiting | undefined {
     const precedes = ({ sequence: each }: Waiting): boolean =>
       each.session.id !== session.id || (each.number >= floor && each.number < number);
-    return this.#lines.get(id)?.findLast(precedes);
+    return this.#queues.get(id)?.findLast(precedes);
   }
 }

@@ -139,7 +139,7 @@ export class ReaderPool {
     for (const job of this.#waiting) {
       const reader = this.#readers.find(({ state }) => state === 'idle');
       const waitedMs = clock.monotonicMs() - job.startMs;
-      // Otherwise each job of a long line would begin just before its timeout, and cost a reader.
+      // Otherwise each job of a long queue would begin just before its timeout, and cost a reader.
       const isLate = waitedMs > job.waitMsMax && this.#waiting.length > readersMax;
       if (job.file.isReplaced) job.end({ kind: 'evicted' });
       else if (isLate && reader !== undefined) job.end(tooLate(Math.ceil(waitedMs)));

@@ -36,13 +36,13 @@ export interface Lane {
   readonly isRemote?: boolean;
 }
 
-export interface InLine {
+export interface QueuedCall {
   readonly lane: Lane;
   readonly startMs: number;
   /** How many calls of users it stands for. */
   readonly weight: number;
-  /** Belongs to `Line`. */
-  isInLine: boolean;
+  /** Belongs to `AdmissionQueue`. */
+  isQueued: boolean;
 }
 
 interface Queued<T> extends HeapItem {
@@ -64,7 +64,7 @@ class Turns<T> {
   virtualTime = 0;
 }
 
-export class Line<T extends InLine> {
+export class AdmissionQueue<T extends QueuedCall> {
   size = 0;
   readonly #costOf: (laneId: string) => number;
   readonly #lanes = new Map<string, Queued<T>>();
@@ -98,13 +98,13 @@ export class Line<T extends InLine> {
       this.#lanes.set(id, lane);
       this.#schedule(lane, call);
     }
-    call.isInLine = true;
+    call.isQueued = true;
     lane.calls.push(call);
     lane.size++;
     this.size++;
   }
 
-  /** The call whose turn it is. It stays in the line until it is served or removed. */
+  /** The call whose turn it is. It stays in the queue until it is served or removed. */
   next(nowMs: number): T | undefined {
     const [urgent, ordinary] = [this.#urgent.lanes.first, this.#ordinary.lanes.first];
     const lane = this.#passedCost < 1 ? (urgent ?? ordinary) : (ordinary ?? urgent);
@@ -127,7 +127,7 @@ export class Line<T extends InLine> {
   }
 
   /**
-   * A caller has left the line before its timeout. The oldest calls are then the most likely to be served in vain. So for
+   * A caller has left the queue before its timeout. The oldest calls are then the most likely to be served in vain. So for
    * as long as that caller has waited, its lane serves the newest first, if it promises no order.
    */
   left(call: T, nowMs: number): void {
@@ -136,7 +136,7 @@ export class Line<T extends InLine> {
 
   remove(call: T): void {
     const lane = this.#laneOf(call);
-    call.isInLine = false;
+    call.isQueued = false;
     lane.size--;
     this.size--;
     if (lane.size === 0) {
@@ -144,17 +144,17 @@ export class Line<T extends InLine> {
       return lane.turns.lanes.remove(lane);
     }
     if (lane.calls.length > 2 * lane.size) {
-      lane.calls = lane.calls.filter(({ isInLine }) => isInLine);
+      lane.calls = lane.calls.filter(({ isQueued }) => isQueued);
       lane.head = 0;
     }
-    while (lane.calls[lane.head]?.isInLine === false) lane.head++;
-    while (lane.calls.at(-1)?.isInLine === false) lane.calls.pop();
+    while (lane.calls[lane.head]?.isQueued === false) lane.head++;
+    while (lane.calls.at(-1)?.isQueued === false) lane.calls.pop();
   }
 
   /** The calls that came after this one in its lane. */
   behind(call: T): T[] {
     const { calls, head } = this.#laneOf(call);
-    return calls.slice(calls.indexOf(call, head) + 1).filter(({ isInLine }) => isInLine);
+    return calls.slice(calls.indexOf(call, head) + 1).filter(({ isQueued }) => isQueued);
   }
 
   #schedule(lane: Queued<T>, call: T): void {

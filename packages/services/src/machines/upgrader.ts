@@ -16,16 +16,16 @@ export const OWN_WORK: AttemptOptions = { timeoutMs: 10_000 };
 
 export type Called = 'command' | 'internal' | 'view' | 'feed';
 
-export abstract class Rollout implements Due {
+export abstract class Upgrader implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  /** A class may adopt releases during any wait, so work that starts over goes through `machine.rollout`. */
-  readonly machine: LocalMachine & { readonly rollout: Rollout };
+  /** A class may adopt releases during any wait, so work that starts over goes through `machine.upgrader`. */
+  readonly machine: LocalMachine & { readonly upgrader: Upgrader };
   protected isAdvancing = false;
   protected waitMs = ASK_AGAIN_MS.min;
   #beginning: Promise<void> | undefined;
 
-  constructor(machine: Rollout['machine']) {
+  constructor(machine: Upgrader['machine']) {
     this.machine = machine;
   }
 

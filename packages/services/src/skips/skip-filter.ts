@@ -28,7 +28,7 @@ const ADVICE =
 
 export type ControlledMachine = LocalMachine & { readonly group: ControlledGroup };
 
-export class Gate implements SkipSource {
+export class SkipFilter implements SkipSource {
   readonly machine: ControlledMachine;
   readonly #ledger: DurableLedger;
   readonly #watchdog: Watchdog | undefined;
@@ -62,9 +62,9 @@ export class Gate implements SkipSource {
   /** The handlers at which this replica stops, in the order of the log. */
   get givenUp(): readonly StuckHandler[] {
     const { groupIdx, smId } = this.machine.facts;
-    const own = gatesIn(this.#ledger.newest, groupIdx).filter((each) => each.smId === smId);
+    const own = stopsIn(this.#ledger.newest, groupIdx).filter((each) => each.smId === smId);
     const awaited = this.#awaitsSkip
-      ? this.#overflows.filter((each) => !own.some((gate) => isSame(gate, each)))
+      ? this.#overflows.filter((each) => !own.some((stop) => isSame(stop, each)))
       : [];
     return [...own, ...awaited].toSorted((a, b) => comparePositions(a, b) || a.handler - b.handler);
   }
@@ -109,7 +109,7 @@ export class Gate implements SkipSource {
   }
 
   #stuckIn(nonce: string): number {
-    return gatesIn(this.#ledger.newest, this.machine.group.groupIdx).filter((each) => each.nonce === nonce)
+    return stopsIn(this.#ledger.newest, this.machine.group.groupIdx).filter((each) => each.nonce === nonce)
       .length;
   }
 
@@ -120,9 +120,9 @@ export class Gate implements SkipSource {
     if (versions.length === 1 && durable.suspects.length === 0 && durable.skips.length === 0) return NO_SKIPS;
     const { groupIdx } = this.machine.group;
     const position = { instanceId, batchIndex };
-    const isReached = (gate: Position): boolean => comparePositions(gate, position) <= 0;
-    // By position, and in every version: the next process concludes from a gate that this one has not got past it.
-    if (versions.some((each) => gatesIn(each, groupIdx).some(isReached))) throw this.#stop(entry, isReached);
+    const isReached = (stop: Position): boolean => comparePositions(stop, position) <= 0;
+    // By position, and in every version: the next process concludes from a stop that this one has not got past it.
+    if (versions.some((each) => stopsIn(each, groupIdx).some(isReached))) throw this.#stop(entry, isReached);
     const skips = skipsOf(
       entry,
       newest.skips.filter((skip) => skip.groupIdx === groupIdx),
@@ -171,17 +171,17 @@ export class Gate implements SkipSource {
     this.#watchdog?.ended();
   }
 
-  /** A gate for another entry was passed by a checkpoint, or belongs to a log from before a repair. */
-  #stop(entry: Uint8Array, isReached: (gate: Position) => boolean): GaiosError {
+  /** A stop at another entry was passed by a checkpoint, or belongs to a log from before a repair. */
+  #stop(entry: Uint8Array, isReached: (stop: Position) => boolean): GaiosError {
     const { groupIdx } = this.machine.group;
     const nonce = nonceOf(entry);
     const isObsolete = (each: StuckHandler): boolean =>
       each.groupIdx === groupIdx && isReached(each) && each.nonce !== nonce;
     this.#ledger.change(withoutStuck(this.#ledger.newest, isObsolete));
-    const gate = gatesIn(this.#ledger.newest, groupIdx).find(isReached);
-    if (gate === undefined) return this.#waitsForDisk();
-    if (this.#stopped?.nonce !== nonce) this.#stopAt(entry, gate);
-    return this.#errorOf(gate);
+    const stop = stopsIn(this.#ledger.newest, groupIdx).find(isReached);
+    if (stop === undefined) return this.#waitsForDisk();
+    if (this.#stopped?.nonce !== nonce) this.#stopAt(entry, stop);
+    return this.#errorOf(stop);
   }
 
   #stopAt(entry: Uint8Array, suspect: StuckHandler, cause?: unknown): void {
@@ -234,7 +234,7 @@ export class Gate implements SkipSource {
   }
 }
 
-const gatesIn = ({ suspects }: Ledger, groupIdx: number): readonly StuckHandler[] =>
+const stopsIn = ({ suspects }: Ledger, groupIdx: number): readonly StuckHandler[] =>
   suspects.filter((each) => each.groupIdx === groupIdx && each.isGivenUp);
 
 const subjectsOf = (value: Uint8Array): (string | undefined)[] =>

@@ -14,38 +14,38 @@ import { CallError } from './errors.ts';
 /** Refusals share their error for this long, ms. To make one takes longer than to serve a call. */
 const ERROR_KEPT_MS = 100;
 
-export interface CallLineParts {
+export interface AdmissionQueueParts {
   readonly clock: CallerClock;
   /** Counts a call that the handle has refused. */
   readonly refused?: (() => void) | undefined;
 }
 
-export class CallLine<C extends Call = Call> extends CallQueue<C> {
+export class AdmissionQueue<C extends Call = Call> extends CallQueue<C> {
   /** The attempts that have not ended. */
   underWay = 0;
-  readonly #parts: CallLineParts;
+  readonly #parts: AdmissionQueueParts;
   readonly #throttle = new Throttle();
   #last: { readonly error: CallError; readonly atMs: number } | undefined;
 
-  constructor(parts: CallLineParts) {
+  constructor(parts: AdmissionQueueParts) {
     super(parts.clock);
     this.#parts = parts;
   }
 
   /** Whether the node is overloaded, as far as these calls show. */
-  get stands(): boolean {
-    return this.#throttle.stands;
+  get isOverloaded(): boolean {
+    return this.#throttle.isOverloaded;
   }
 
   /** Whether a new call need not wait. */
   isOpen(): boolean {
     if (this.first !== undefined) return false;
-    if (this.#throttle.stands) this.#throttle.relax(this.underWay, this.#nowMs());
-    return !this.#throttle.stands;
+    if (this.#throttle.isOverloaded) this.#throttle.relax(this.underWay, this.#nowMs());
+    return !this.#throttle.isOverloaded;
   }
 
   override push(call: C): void {
-    call.line = this;
+    call.queue = this;
     super.push(call);
   }
 
@@ -53,10 +53,10 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
   next(admits?: (call: C) => boolean): C | undefined {
     const throttle = this.#throttle;
     for (let call = this.first; call !== undefined; call = this.first) {
-      if (throttle.stands && this.underWay >= throttle.limit(this.#nowMs())) break;
+      if (throttle.isOverloaded && this.underWay >= throttle.limit(this.#nowMs())) break;
       if (admits?.(call) === false && !call.isOver) break;
       this.shift();
-      call.line = undefined;
+      call.queue = undefined;
       if (!call.isOver && !this.refusesLate(call)) return call;
     }
     return undefined;
@@ -68,7 +68,7 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
     return isLate;
   }
 
-  /** The time of a call has run out in this line. It is refused if other calls are the reason. */
+  /** The time of a call has run out in this queue. It is refused if other calls are the reason. */
   timedOut(call: Call): void {
     if (this.#throttle.isMoving(call, this.#nowMs())) this.#refuse(call);
   }

@@ -29,9 +29,9 @@ export const bytesToExecute = (
     writes.step(operation);
     // New pages are in the write-ahead log and in the file at once.
     newBytes = Math.max(0, file.count('page_count') - pages) * PAGE_BYTES;
-    throw new Error('the trial has ended');
+    throw new Error('the dry run has ended');
   };
-  // Afterwards, the write-ahead log holds nothing but what readers need, and what the trial writes.
+  // Afterwards, the write-ahead log holds nothing but what readers need, and what the dry run writes.
   file.tryToMove();
   file.dropUncommitted();
   raw.pragma(`cache_size = ${CACHE_PAGES}`);

@@ -22,7 +22,7 @@ import { failure, type Answer } from '../answer.ts';
 import { mayBeOfWebSite } from './hosts.ts';
 import { PROOF_SCHEME, ProofChecker, type ProofVerdict } from './proof.ts';
 
-export interface GateOptions {
+export interface AccessOptions {
   readonly token?: string | undefined;
   /** The secret that the nodes share. */
   readonly secret?: NodeOptions['secret'];
@@ -55,12 +55,12 @@ const PLAIN_TEXT =
 /** By the node's own end, since a proxy on this computer may forward from loopback to the address on the network. */
 const isOverLoopback = ({ socket }: IncomingMessage): boolean => isLoopbackIp(socket.localAddress ?? '');
 
-export class Gate {
+export class AccessControl {
   readonly #token: Buffer | undefined;
   readonly #checker: ProofChecker | undefined;
-  readonly #options: GateOptions;
+  readonly #options: AccessOptions;
 
-  constructor(options: GateOptions, clock: Pick<Clock, 'monotonicMs'>, random: Random) {
+  constructor(options: AccessOptions, clock: Pick<Clock, 'monotonicMs'>, random: Random) {
     const { token, secret } = options;
     this.#token = token === undefined ? undefined : digest(token);
     this.#checker = secret === undefined ? undefined : new ProofChecker(secret, clock, random);

@@ -21,7 +21,7 @@ export interface ReaderSource {
   readonly settings: Settings;
 }
 
-export interface GateParts extends ReaderSource {
+export interface AdmissionParts extends ReaderSource {
   /** Commits all that the node has executed. */
   readonly commit: () => void;
   /** Gives up SQLite's exclusive lock. False if that is impossible now. */
@@ -37,19 +37,19 @@ const CLEAR_CHECK_MS = 5;
 export const walBytesOf = (path: string): number =>
   statSync(`${path}-wal`, { throwIfNoEntry: false })?.size ?? 0;
 
-export class ReaderGate implements SharedFile {
+export class ReaderAdmission implements SharedFile {
   readonly source: ReaderSource;
   isReplaced = false;
   /** Set while a checkpoint is loaded, and during a purge. */
   isShut = false;
-  readonly #parts: GateParts;
+  readonly #parts: AdmissionParts;
   readonly #readers = new Set<{ readonly evict: () => void }>();
   #isUnlocked = false;
   #grace: NodeJS.Timeout | undefined;
   #syncedBytes = 0;
   #isSyncing = false;
 
-  constructor(parts: GateParts) {
+  constructor(parts: AdmissionParts) {
     const { path, owner, settings } = parts;
     this.#parts = parts;
     this.source = { path, owner, settings };
@@ -93,7 +93,7 @@ export class ReaderGate implements SharedFile {
     if (bytes - this.#syncedBytes >= BACKUP_SYNC_BYTES && !this.#isSyncing) void this.#sync(bytes);
   }
 
-  /** Evicts all readers, and resolves when they have died. The gate must be shut. */
+  /** Evicts all readers, and resolves when they have died. Admission must be shut. */
   async clear(): Promise<void> {
     this.#evict();
     while (this.hasReaders) await sleep(CLEAR_CHECK_MS);

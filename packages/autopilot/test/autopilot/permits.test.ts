@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { Cluster, type NodeState } from '../../src/autopilot/facts.ts';
-import { whyHeld } from '../../src/autopilot/gates.ts';
+import { whyHeld } from '../../src/autopilot/permits.ts';
 import { factsOf, groupOf, nodeOf } from './model.ts';
 
 /** Node 1 stops, nodes 2 and 3 are the other voters, and node 4 is a spare. */

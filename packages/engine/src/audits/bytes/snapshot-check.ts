@@ -25,7 +25,7 @@ interface Before {
   readonly hash: string;
 }
 
-export class SnapshotTrial {
+export class SnapshotCheck {
   checkpoints: AuditedCheckpoints | undefined;
   readonly #parts: AuditParts;
   readonly #rounds: StateRounds;
@@ -64,7 +64,7 @@ export class SnapshotTrial {
     await executor.reload(machine.smId, load, loaded).catch(() => {});
   }
 
-  /** Returns undefined if the trial is not possible. The machine is unchanged then. */
+  /** Returns undefined if the startup check is not possible. The machine is unchanged then. */
   async #before(compared: ComparedMachine, machine: SnapshotStateMachine): Promise<Before | undefined> {
     const { group, clock, telemetry } = this.#parts;
     const { groupIdx, executor, condition } = group;
@@ -80,7 +80,7 @@ export class SnapshotTrial {
       return hash === undefined ? undefined : { snapshot, hash };
     } catch (error) {
       const facts = { groupIdx, smId: machine.smId, error };
-      telemetry.log('info', 'a state machine starts without a trial of its snapshot', facts);
+      telemetry.log('info', 'a state machine starts without a check of its snapshot', facts);
       return undefined;
     }
   }

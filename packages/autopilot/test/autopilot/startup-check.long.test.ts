@@ -1,4 +1,4 @@
-/** The trial of a `StateMachine` with a `stateHash` in a rollout, and who waits for it. */
+/** The startup check of a `StateMachine` with a `stateHash` in a rollout, and who waits for it. */
 
 import { Readable } from 'node:stream';
 import { beforeEach, describe, expect, test } from '@jest/globals';
@@ -98,7 +98,7 @@ describe('a bad image', () => {
     }
     await fill(Late, { node: { tuning: shortLog } });
     await replaceLog(0);
-    // The voters answer so late that only the trial keeps the new node waiting.
+    // The voters answer so late that only the startup check keeps the new node waiting.
     delayMs = 1_150;
     await expect(cluster.rollOut(image(taking(240, Misreads)))).rejects.toThrow('differs in the state');
     expect([cluster.isRunning(4), votersOf(0)]).toEqual([false, [1, 2, 3]]);
@@ -221,7 +221,7 @@ describe('on a kept disk', () => {
     expect((await cluster.complete(cluster.node(3).propose(1, Uint8Array.of(1), 1))).result).toBe(2);
   });
 
-  test('a failed trial outlasts a restart, unless the class has lost its hash', async () => {
+  test('a failed startup check outlasts a restart, unless the class has lost its hash', async () => {
     await fill(Hashed, { discover: false });
     for (const Machine of [Miscounts, Miscounts, Unhashed]) {
       await restart(Machine);
@@ -230,7 +230,7 @@ describe('on a kept disk', () => {
     }
   });
 
-  test('a group whose trial hangs does not hold up the trials of the others', async () => {
+  test('a group whose startup check hangs does not hold up the startup checks of the others', async () => {
     const hashed = [];
     class Hangs extends Hashed {
       stateHash(groupIdx) {
@@ -354,9 +354,9 @@ describe.each([false, true])('a good rollout with keepDisks: %s', (keepDisks) =>
     ['peers that take no hash', 1, Unhashed, Hashed],
     ['100 groups', 100, taking(20), taking(20)],
   ])('takes less than two seconds longer for each node with %s', async (_, groupCount, Before, After) => {
-    const withoutTrial = await rolloutMs(groupCount, Before, After, { compareIntervalMs: 0 });
-    const withTrial = await rolloutMs(groupCount, Before, After);
-    expect((withTrial - withoutTrial) / 3).toBeLessThan(2_000);
+    const withoutCheck = await rolloutMs(groupCount, Before, After, { compareIntervalMs: 0 });
+    const withCheck = await rolloutMs(groupCount, Before, After);
+    expect((withCheck - withoutCheck) / 3).toBeLessThan(2_000);
   });
 });
 

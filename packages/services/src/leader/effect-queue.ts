@@ -22,7 +22,7 @@ interface Receiver {
   hasFailed: boolean;
 }
 
-export class EffectLine {
+export class EffectQueue {
   /** Entries that may be attempted now, and whose receiver is not known yet. */
   readonly arrived: Waiting[] = [];
   running = 0;
@@ -69,7 +69,7 @@ export class EffectLine {
 }
 
 /**
- * After a failure, the first in line may all go to a receiver that hangs. So half of the attempts then go to the newest
+ * After a failure, the first in the queue may all go to a receiver that hangs. So half of the attempts then go to the newest
  * entries that have not been tried. The other half keeps the order, so that no entry waits for ever.
  */
 const turnOf = (receiver: Receiver, concurrency: number): Turn => {

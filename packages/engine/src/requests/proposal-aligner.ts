@@ -3,11 +3,11 @@
  * has had a value chosen. They then go out together with the next calls of those who were answered. Otherwise, callers
  * that fall out of step stay so: each call is a second instance in flight, which shares no message (driver/coalescing.ts).
  *
- * The gate only delays calls, and never for long. It does not wait for state machines, for a slow network, or for a group
- * that takes much longer than the first. After a wait in vain, it stays open until a whole round has been quick again.
+ * The aligner only delays calls, and never for long. It does not wait for state machines, for a slow network, or for a group
+ * that takes much longer than the first. After a wait in vain, no call waits until a whole round has been quick again.
  *
- * Needed by the test "callers that began at different times end up in the same rounds" (test/groups/many-groups.test.ts). Without the
- * gate, 100 simulated callers of 20 groups complete a third fewer calls, with more than twice as many messages.
+ * Needed by the test "callers that began at different times end up in the same rounds" (test/groups/many-groups.long.test.ts). Without
+ * it, 100 simulated callers of 20 groups complete a third fewer calls, with more than twice as many messages.
  */
 
 import { appended, NONE } from '@gaios/core';
@@ -22,7 +22,7 @@ const FIRST_MAX_MS = 10;
 /** The slowest group of a round may take this many times as long as the fastest. Groups that other nodes lead need that time. */
 const SLOWER_MAX = 5;
 
-export interface ProposalGateParts {
+export interface ProposalAlignerParts {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly deadlines: Deadlines;
   /** With an `announceDelayMs` of 0, everything is sent at once. */
@@ -37,10 +37,10 @@ interface Round {
   readonly awaited: Set<number>;
 }
 
-export class ProposalGate implements Due {
+export class ProposalAligner implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #parts: ProposalGateParts;
+  readonly #parts: ProposalAlignerParts;
   readonly #waiting: (() => void)[] = [];
   /** The groups that have proposed in this turn. A group may occur more than once. */
   #proposing: readonly number[] = NONE;
@@ -48,17 +48,17 @@ export class ProposalGate implements Due {
   /** Whether the last round ended in time. */
   #wasQuick = false;
 
-  constructor(parts: ProposalGateParts) {
+  constructor(parts: ProposalAlignerParts) {
     this.#parts = parts;
   }
 
-  get isClosed(): boolean {
+  get isCollecting(): boolean {
     return this.#round !== undefined && this.#wasQuick;
   }
 
-  /** Calls back once, when the gate opens. */
-  wait(opened: () => void): void {
-    this.#waiting.push(opened);
+  /** Calls back once, when the waiting calls may go out. */
+  wait(released: () => void): void {
+    this.#waiting.push(released);
   }
 
   proposed(groupIdx: number): void {
@@ -78,7 +78,7 @@ export class ProposalGate implements Due {
   turnEnded(): void {
     if (this.#round?.awaited.size === 0) {
       this.#wasQuick = true;
-      return this.open();
+      return this.release();
     }
     if (this.#proposing.length >= GROUPS_MIN) this.#beginRound(new Set(this.#proposing));
     this.#proposing = NONE;
@@ -86,14 +86,14 @@ export class ProposalGate implements Due {
 
   onDue(): void {
     this.#wasQuick = false;
-    this.open();
+    this.release();
   }
 
-  open(): void {
+  release(): void {
     if (this.#round === undefined) return;
     this.#round = undefined;
     this.#parts.deadlines.remove(this);
-    for (const opened of this.#waiting.splice(0)) opened();
+    for (const released of this.#waiting.splice(0)) released();
   }
 
   #beginRound(awaited: Set<number>): void {

@@ -3,7 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { share } from '../../../../test/support/share.ts';
 import { Cluster, type Facts, type GroupFacts, type NodeFacts } from '../../src/autopilot/facts.ts';
-import { whyHeld } from '../../src/autopilot/gates.ts';
+import { whyHeld } from '../../src/autopilot/permits.ts';
 import { plan } from '../../src/autopilot/policy.ts';
 import { applied, factsOf, groupOf, isReached, nodeOf, show } from './model.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { rollOut } from './rollout.ts';
+import { changeAllGroups } from './all-groups.ts';
 
 const members = [1, 2, 3, 4].map((nodeId) => ({ nodeId, role: 'voter' }));
 /** A node whose replicas never hear of a change. */
@@ -15,7 +15,7 @@ const lagging = {
   source: { readBarrier: () => Promise.resolve() },
   changes: { currentGroups: () => Promise.resolve(groups) },
 };
-const leave = (change) => rollOut(lagging, { kind: 'removeMember', nodeId: 4 }, [0, 1], {}, change);
+const leave = (change) => changeAllGroups(lagging, { kind: 'removeMember', nodeId: 4 }, [0, 1], {}, change);
 
 test('a node leaves group 0 once its removal from the others has succeeded, though its replicas lag', async () => {
   const ends = await leave((groupIdx) => Promise.resolve({ groupIdx, changed: {} }));

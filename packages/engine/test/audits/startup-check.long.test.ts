@@ -152,7 +152,7 @@ describe.each([
 });
 
 describe('a hash that throws', () => {
-  test('fails the trial until it no longer does, and the status does not quote the error', async () => {
+  test('fails the startup check until it no longer does, and the status does not quote the error', async () => {
     let isSetUp = false;
     const bank = await paid(Hashed);
     await bank.restart(

@@ -15,7 +15,7 @@ import {
 } from '@gaios/core';
 
 /** Where effects go when they are released. */
-export interface GateTarget {
+export interface DurabilityTarget {
   send(send: Send): void;
   chosen(instances: readonly ChosenInstance[]): void;
   load(load: Load): void;
@@ -35,8 +35,8 @@ interface Waiting {
   readonly done: () => void;
 }
 
-export class DurabilityGate {
-  readonly #to: GateTarget;
+export class DurabilityQueue {
+  readonly #to: DurabilityTarget;
   #durable: WriteSeq = 0;
   #sends: readonly Send[] = NONE;
   #loads: readonly Load[] = NONE;
@@ -44,7 +44,7 @@ export class DurabilityGate {
   #installed: readonly InstalledCheckpoint[] = NONE;
   #waiting: readonly Waiting[] = NONE;
 
-  constructor(to: GateTarget) {
+  constructor(to: DurabilityTarget) {
     this.#to = to;
   }
 

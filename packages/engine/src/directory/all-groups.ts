@@ -27,7 +27,7 @@ export interface GroupFailure {
 const GROUPS_AT_A_TIME = 16;
 
 /** The stages, which run one after the other. The groups of one stage may be changed at the same time. */
-const rolloutStages = (groupIdxs: readonly number[], isLeaving: boolean): (readonly number[])[] => {
+const stagesOf = (groupIdxs: readonly number[], isLeaving: boolean): (readonly number[])[] => {
   const others = groupIdxs.filter((groupIdx) => groupIdx !== 0);
   const directory = groupIdxs.filter((groupIdx) => groupIdx === 0);
   const stages: (readonly number[])[] = [];
@@ -65,7 +65,7 @@ export const inStages = async <T extends { readonly groupIdx: number }>(
   isLeaving = false,
 ): Promise<(T | GroupFailure)[]> => {
   const ends: (T | GroupFailure)[] = [];
-  for (const groups of rolloutStages(groupIdxs, isLeaving)) {
+  for (const groups of stagesOf(groupIdxs, isLeaving)) {
     const some = groups.map((groupIdx) => work(groupIdx).catch((error: unknown) => ({ groupIdx, error })));
     ends.push(...(await Promise.all(some)));
   }
@@ -77,7 +77,7 @@ export const inStages = async <T extends { readonly groupIdx: number }>(
  * next. So a node leaves group 0 only when it has left the others, and each group in which it stays is a failure, also
  * one that does not run here.
  */
-export const rollOut = async <T extends { readonly groupIdx: number }>(
+export const changeAllGroups = async <T extends { readonly groupIdx: number }>(
   api: Api,
   operation: MembershipOperation,
   groupIdxs: readonly number[],

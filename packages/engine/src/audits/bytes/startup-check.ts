@@ -1,6 +1,6 @@
 /**
- * The trial of the machines on bytes that have a `stateHash` or a database. A replica that has started asks for a round at once,
- * and then tries its snapshots. Meanwhile it gets no vote, and its node is not ready. Where no comparison is possible, the trial
+ * The startup check of the machines on bytes that have a `stateHash` or a database. A replica that has started asks for a round at once,
+ * and then tries its snapshots. Meanwhile it gets no vote, and its node is not ready. Where no comparison is possible, the startup check
  * ends without one.
  */
 
@@ -12,7 +12,7 @@ import type { Forks } from '../forks.ts';
 import { proposeAuditValue } from '../propose.ts';
 import { isMajority, PATIENCE_MS, type Round } from '../round.ts';
 import { isHintOnly } from './aspects.ts';
-import { SnapshotTrial } from './snapshot-trial.ts';
+import { SnapshotCheck } from './snapshot-check.ts';
 import { throwingLine, type StateRounds } from './state-rounds.ts';
 import type { AuditParts } from '../types.ts';
 
@@ -26,8 +26,8 @@ interface Comparers {
   readonly rounds: () => readonly Round[];
 }
 
-export class StateTrial {
-  readonly snapshots: SnapshotTrial;
+export class StartupCheck {
+  readonly snapshots: SnapshotCheck;
   /** The only voter has nobody to ask, and tries its snapshots before its node has started. This resolves afterwards. */
   alone: Promise<void> | undefined;
   readonly #parts: AuditParts;
@@ -37,7 +37,7 @@ export class StateTrial {
   readonly #kept: () => readonly Round[];
   #hasBegun = false;
   #heldSinceMs: number | undefined;
-  /** The machines whose hash has thrown in the trial, and ever since. */
+  /** The machines whose hash has thrown in the startup check, and ever since. */
   #throwing: readonly ComparedMachine[] = [];
 
   constructor(parts: AuditParts, { machines, stateRounds, forks, rounds }: Comparers) {
@@ -46,13 +46,13 @@ export class StateTrial {
     this.#rounds = stateRounds;
     this.#forks = forks;
     this.#kept = rounds;
-    this.snapshots = new SnapshotTrial(parts, stateRounds, forks);
+    this.snapshots = new SnapshotCheck(parts, stateRounds, forks);
     stateRounds.onHashed = (machine) => this.#setThrowing(this.#throwing.filter((each) => each !== machine));
   }
 
-  /** Whether the trial has not ended, and a majority could judge this replica. */
+  /** Whether the startup check has not ended, and a majority could judge this replica. */
   get isPending(): boolean {
-    if (this.#forks.trialEndedAt < Infinity || !this.#mayPropose) return false;
+    if (this.#forks.checkEndedAt < Infinity || !this.#mayPropose) return false;
     if (this.#rounds.smIds.length === 0 && !this.#hasRows) return false;
     return isMajority(this.#judges.length, this.#voters);
   }
@@ -60,21 +60,21 @@ export class StateTrial {
   /** Whether no automatic checkpoint may be made yet, since the code that would write it has yet to be tried. */
   get holdsCheckpoints(): boolean {
     const { group, clock } = this.#parts;
-    if (this.#forks.trialEndedAt < Infinity || this.#machines.withStateHash.length === 0) return false;
+    if (this.#forks.checkEndedAt < Infinity || this.#machines.withStateHash.length === 0) return false;
     if (this.#hasBegun || this.isPending || !group.hasReplayed) return true;
     // The replica may have yet to reach the voters. But one that catches up for long must not keep its whole log.
     return clock.monotonicMs() < (this.#heldSinceMs ??= clock.monotonicMs()) + PATIENCE_MS;
   }
 
-  /** Why this replica has failed its trial, if it has and still serves. */
+  /** Why this replica has failed its startup check, if it has and still serves. */
   get failure(): string | undefined {
-    const fork = this.#forks.failedTrial;
+    const fork = this.#forks.failedCheck;
     const [throwing] = this.#throwing;
     if (fork !== undefined || throwing === undefined) return fork?.text;
     // If most voters have that fault, as after a restart of the whole cluster, no node would be ready.
     const { liveness, self } = this.#parts;
     const sound = this.#voters.filter(
-      (nodeId) => nodeId !== self.nodeId && liveness.heartbeatOf(nodeId)?.failedTrials === undefined,
+      (nodeId) => nodeId !== self.nodeId && liveness.heartbeatOf(nodeId)?.failedChecks === undefined,
     );
     return isMajority(sound.length, this.#voters) ? throwingLine(throwing.inWords) : undefined;
   }
@@ -88,8 +88,8 @@ export class StateTrial {
     this.#hasBegun = true;
     const { limitMs } = this.#rounds;
     if (isAlone && this.#withSnapshots.length > 0)
-      this.alone = hashTurns.addTrial((hasTime) => this.#runAlone(hasTime), limitMs);
-    else if (this.isPending) void hashTurns.addTrial((hasTime) => this.#run(hasTime), limitMs);
+      this.alone = hashTurns.addCheck((hasTime) => this.#runAlone(hasTime), limitMs);
+    else if (this.isPending) void hashTurns.addCheck((hasTime) => this.#run(hasTime), limitMs);
     else this.#end();
   }
 
@@ -124,7 +124,7 @@ export class StateTrial {
   }
 
   #end(): void {
-    this.#forks.trialEndedAt = this.#parts.group.executor.executedUpTo;
+    this.#forks.checkEndedAt = this.#parts.group.executor.executedUpTo;
   }
 
   #setThrowing(machines: readonly ComparedMachine[]): void {

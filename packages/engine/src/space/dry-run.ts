@@ -10,7 +10,7 @@ import type { Executor } from '../execution/executor.ts';
 /** A function spares the encoding while no disk is full. */
 export type CommandValue = Uint8Array | (() => Uint8Array);
 
-export interface TrialGroup {
+export interface DryRunGroup {
   readonly groupIdx: number;
   readonly machines: SMFac;
   readonly executor: Pick<Executor, 'idle' | 'isRestoring' | 'nextOperation' | 'nowMs' | 'declarationOf'>;
@@ -18,7 +18,7 @@ export interface TrialGroup {
 
 /** The room that the machine needs for the command: 0 if it does not tell, and undefined if it cannot tell now. */
 export const bytesToExecute = (
-  { groupIdx, machines, executor }: TrialGroup,
+  { groupIdx, machines, executor }: DryRunGroup,
   smId: number,
   value: CommandValue,
   wallMs: number,
