@@ -8,7 +8,7 @@ import { formatAddress, type Clock, type HostPort, type Timer } from '@gaios/sm-
 import type { Credential } from './credentials.ts';
 import { isLoopbackIp } from './loopback.ts';
 import type { TransportTuning } from './options.ts';
-import { asksForTls } from './plain-http.ts';
+import { asksForTls } from './listening/plain-http.ts';
 import { clientPsk, mismatchOf, type Mismatch } from './secrets/psk.ts';
 import { slowLookup, type Resolved, type Resolver } from './resolver.ts';
 import { connectTcp } from './tcp.ts';
@@ -101,7 +101,7 @@ export class Dial {
     this.#step = 'upgrade';
     this.#abortStep = () => ws.terminate();
     ws.on('unexpected-response', (_request, response: IncomingMessage) => {
-      // The words tell a node from any other HTTP server (listener.ts).
+      // The words tell a node from any other HTTP server (peer-port.ts).
       if (response.statusCode === 404 && response.statusMessage === 'Refused') onNoPath?.();
       if (asksForTls(response))
         this.#fail(`${formatAddress(target)} needs a certificate, and this node has none`, true);

@@ -8,8 +8,7 @@ export {
   type TransportTls,
 } from './options.ts';
 export { isLoopbackHost, isLoopbackIp } from './loopback.ts';
-export { answerPlainHttp } from './plain-http.ts';
-export { namesNode, trustAnchors } from './tls.ts';
+export { namesNode } from './tls.ts';
 export { closeCodes, type CloseName } from './close-codes.ts';
 // For tests that act as a hostile or broken peer.
 export { frameTypes, frameVersion, sealFrame, type FrameFault, type FrameFields } from './frames/frame.ts';

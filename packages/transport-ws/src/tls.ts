@@ -1,7 +1,7 @@
 /** Mutual TLS, and which node a certificate stands for. That check replaces the usual one of the host name. */
 
 import { X509Certificate } from 'node:crypto';
-import { TLSSocket, type ConnectionOptions, type PeerCertificate, type TlsOptions } from 'node:tls';
+import { TLSSocket, type ConnectionOptions, type PeerCertificate } from 'node:tls';
 import { isIP, type Socket } from 'node:net';
 import { parseAddress } from '@gaios/sm-base';
 import type { Credential } from './credentials.ts';
@@ -14,10 +14,6 @@ export interface NodeOnRecord {
 
 const nodeUri = /^URI:gaios:\/\/node\/([1-9]\d{0,4})$/;
 const versions = { minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' } as const;
-
-export function serverTls({ ca, cert, key }: TransportTls): TlsOptions {
-  return { ca: trustAnchors(ca), cert, key, ...versions, requestCert: true, rejectUnauthorized: true };
-}
 
 /** Options for dialling `node`. Without one, the caller has to judge the names in the certificate. */
 export function clientTls(

@@ -37,7 +37,7 @@ import { Dial } from './dial.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
 import { protocolVersions, type Hello } from './hello.ts';
 import type { DialAttempt, Link, LinkObserver } from './link.ts';
-import { Listener } from './listener.ts';
+import { PeerPort } from './peer-port.ts';
 import {
   checkOptions,
   checkSecure,
@@ -90,7 +90,7 @@ export class WebSocketTransport implements Transport {
   readonly #credentials: Credentials;
   readonly #renewals: Renewals;
   readonly #runId = randomBytes(16).toString('hex');
-  readonly #listener: Listener;
+  readonly #port: PeerPort;
   readonly #resolver: Resolver;
   readonly #peers = new Map<number, Peer>();
   /** By node id. They outlast a peer, because a node that learns old configurations drops its peers for a moment. */
@@ -124,7 +124,7 @@ export class WebSocketTransport implements Transport {
     this.#renewals = new Renewals(this.#tuning);
     this.#observer = this.#observe();
     this.#resolver = new Resolver(ports.clock, this.#tuning.lookupWaitMs);
-    this.#listener = new Listener({
+    this.#port = new PeerPort({
       tls: options.tls,
       keys: this.#credentials.usesKeys ? () => this.#keys() : undefined,
       loopbackOnly: !isSecured(options),
@@ -158,7 +158,7 @@ export class WebSocketTransport implements Transport {
       onTurnedAway: () => this.#count('turned_away', { why: 'too-many' }),
       onHandshakeFailed: (connection, closed) => this.#handshakeFailed(connection, closed),
     });
-    this.#listener.serve(questionPath, (ws, socket, tls) =>
+    this.#port.serve(questionPath, (ws, socket, tls) =>
       questions.accept(ws, socket, credentials.forAccepting(socket, tls)),
     );
     this.#shared = options.shared;
@@ -172,8 +172,8 @@ export class WebSocketTransport implements Transport {
     checkSecure(this.#options);
     if (this.#options.peers.some(({ nodeId }) => nodeId !== self.nodeId)) this.#credentials.keys();
     if (this.#address === undefined) await this.#listen(this.#options.listenAddress);
-    if (this.#closed()) return this.#listener.destroy();
-    this.#listener.serve(upgradePath, (ws, socket, tls) =>
+    if (this.#closed()) return this.#port.destroy();
+    this.#port.serve(upgradePath, (ws, socket, tls) =>
       this.#accept(ws, socket, this.#credentials.forAccepting(socket, tls)),
     );
     this.#handlers = handlers;
@@ -211,7 +211,7 @@ export class WebSocketTransport implements Transport {
    */
   setTls(tls: TransportTls): void {
     if (!this.#credentials.tls) throw new GaiosError('INVALID_OPTIONS', 'this transport does not use TLS');
-    this.#listener.setTls(tls);
+    this.#port.setTls(tls);
     this.#credentials.tls = tls;
   }
 
@@ -237,14 +237,14 @@ export class WebSocketTransport implements Transport {
   }
 
   async #listen(address: string): Promise<void> {
-    this.#address = formatAddress(await this.#listener.listen(parseAddress(address)!));
+    this.#address = formatAddress(await this.#port.listen(parseAddress(address)!));
   }
 
   async #close(): Promise<void> {
     this.#handlers = undefined;
     this.#questions?.close();
     this.#sweepTimer?.cancel();
-    this.#listener.refuse();
+    this.#port.refuse();
     const links = [...this.#peers.values()].flatMap((peer) => peer.links);
     for (const link of links) link.stop();
     await this.#waitUntil(() => links.every((link) => link.flushed), this.#tuning.flushMs);
@@ -252,7 +252,7 @@ export class WebSocketTransport implements Transport {
     for (const link of links) link.active?.close('goingAway', 'closing');
     await this.#waitUntil(() => this.#open.size === 0, closeWaitMs);
     for (const ws of this.#open) ws.terminate();
-    this.#listener.destroy();
+    this.#port.destroy();
   }
 
   /** The clock's timers do not keep the process alive, but the listener does, and it is destroyed last. */

@@ -4,9 +4,8 @@
  * the page for browsers.
  */
 
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setMaxListeners } from 'node:events';
-import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { hostname } from 'node:os';
 import {
@@ -17,14 +16,14 @@ import {
   type PeerAddress,
   type Random,
 } from '@gaios/sm-base';
-import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws';
+import { isLoopbackIp } from '@gaios/transport-ws';
 import { BY_PROGRESS } from '@gaios/engine/internal';
-import type { TlsSource } from '@gaios/transport-ws/internal';
-import { pskOf, serverPsk, withoutCertificates } from '@gaios/transport-ws/secrets/internal';
+import { Listener, type TlsSource } from '@gaios/transport-ws/internal';
+import { pskOf } from '@gaios/transport-ws/secrets/internal';
 import type { NodeOptions } from '../api/node-types.ts';
 import { failure, withoutValues } from './answer.ts';
 import { onlyFields, parseBody, readBody } from './body.ts';
-import { Connections, REQUESTS_MAX } from './access/connections.ts';
+import { AdminConnections, REQUESTS_MAX } from './access/connections.ts';
 import { answerConsole, isForConsole } from './console.ts';
 import { Download } from './download.ts';
 import { AccessControl, PROBES, type AccessOptions } from './access/access-control.ts';
@@ -34,9 +33,6 @@ import { notFound, routes } from './routes.ts';
 import type { Action, AdminInternals, AdminSource } from './source.ts';
 import { PROGRESS_HEADER } from '../api/progress-header.ts';
 import { needsOf, refusesValues, type ReadingRules } from './values.ts';
-
-// An `import` reads all exports of the module, and `WebSocket` loads undici.
-const { createServer: createHttp } = process.getBuiltinModule('node:http');
 
 /** How often an action reports the node's long operations, ms, and how many of them. */
 const REPORT_MS = 2_000;
@@ -66,8 +62,6 @@ type EarlyPorts = Pick<AdminPorts, 'clock' | 'random'> & { readonly whyWaiting?:
 
 /** Time to receive a request. Requests are short. */
 const REQUEST_MS = 5_000;
-/** How often Node checks for requests that take too long. Its own default is 30 s. */
-const CHECK_MS = 1_000;
 /** Time that a client has to read the answer, from the end of it. */
 const ANSWER_MS = 30_000;
 /** The same after an invalid request. */
@@ -82,8 +76,8 @@ export class AdminServer {
   /** Undefined while the node looks for its cluster. */
   #node: { readonly source: AdminSource; readonly ports: AdminPorts } | undefined;
   readonly #access: AccessControl;
-  readonly #server: Server;
-  readonly #connections = new Connections();
+  readonly #listener: Listener;
+  readonly #connections = new AdminConnections();
   readonly #needs: ReturnType<typeof needsOf>;
 
   private constructor(options: AdminOptions, ports: EarlyPorts) {
@@ -97,10 +91,20 @@ export class AdminServer {
       ports.clock,
       ports.random,
     );
-    this.#server = makeServer({ secret, tls }, (request, response) => void this.#respond(request, response));
-    this.#server.prependListener('connection', (socket: Socket) => this.#connections.add(socket));
-    this.#server.maxHeadersCount = HEADERS_MAX;
-    this.#server.on('clientError', (error, socket) => {
+    const keys = secret === undefined ? undefined : [secret].flat().map((each) => pskOf(each, 'admin'));
+    this.#listener = new Listener({
+      tls: tls?.current,
+      // Probes have no certificate, and may read. access-control.ts checks the certificate before a change.
+      clientCertificate: 'asked',
+      keys: keys && (() => keys),
+      timeoutMs: REQUEST_MS,
+      onConnection: (socket) => this.#connections.add(socket),
+    });
+    tls?.onChange((next) => this.#listener.setTls(next));
+    const { server } = this.#listener;
+    server.maxHeadersCount = HEADERS_MAX;
+    server.on('request', (request, response) => void this.#respond(request, response));
+    server.on('clientError', (error, socket) => {
       refuse(socket as Socket, error);
       this.#endWithin(socket as Socket, REFUSAL_MS);
     });
@@ -114,20 +118,10 @@ export class AdminServer {
       new GaiosError('TRANSPORT_ADDRESS', `the admin port: ${cause.message}`, { facts, cause });
     const admin = new AdminServer(options, ports);
     const { host, port } = parseAddress(address) ?? { host: '', port: 0 };
-    await new Promise<void>((resolve, reject) => {
-      const failed = (cause: Error): void => reject(fail(cause));
-      admin.#server.once('error', failed);
-      // Workers of `node:cluster` would share the port, and take turns in answering for different nodes.
-      admin.#server.listen({ port, host, exclusive: true }, () => {
-        admin.#server.off('error', failed);
-        // From now on, errors concern single connections (for example, if there are no file descriptors left), and must
-        // not end the process.
-        admin.#server.on('error', () => {});
-        resolve();
-      });
-    });
+    // Workers of `node:cluster` would share the port, and take turns in answering for different nodes.
+    await admin.#listener.listen({ port, host, exclusive: true }).catch((cause: Error) => Promise.reject(fail(cause)));
     // An idle port does not keep the process alive.
-    admin.#server.unref();
+    admin.#listener.server.unref();
     return admin;
   }
 
@@ -137,16 +131,14 @@ export class AdminServer {
   }
 
   get address(): string {
-    const { address, port } = this.#server.address() as AddressInfo;
+    const { address, port } = this.#listener.server.address() as AddressInfo;
     return formatAddress({ host: address, port });
   }
 
   close(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#server.close(() => resolve());
-      this.#server.closeAllConnections();
-      this.#connections.closeIdle();
-    });
+    const closed = this.#listener.close();
+    this.#connections.destroyAll();
+    return closed;
   }
 
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -181,7 +173,7 @@ export class AdminServer {
   }
 
   get #readingRules(): ReadingRules {
-    const { address } = this.#server.address() as AddressInfo;
+    const { address } = this.#listener.server.address() as AddressInfo;
     return { access: this.#access, isOnLoopback: isLoopbackIp(address), ...this.#needs };
   }
 
@@ -286,29 +278,6 @@ const goneSignal = (response: ServerResponse): AbortSignal => {
   setMaxListeners(0, gone.signal);
   response.on('close', () => gone.abort(new Error('the client has disconnected')));
   return gone.signal;
-};
-
-type Handler = (request: IncomingMessage, response: ServerResponse) => void;
-
-const makeServer = ({ secret, tls }: Pick<AdminOptions, 'secret' | 'tls'>, handler: Handler): Server => {
-  const limits = {
-    requestTimeout: REQUEST_MS,
-    headersTimeout: REQUEST_MS,
-    connectionsCheckingInterval: CHECK_MS,
-  };
-  if (tls === undefined && secret === undefined) return createHttp(limits, handler);
-  // Probes have no certificate, and may read. access-control.ts checks the certificate before a change.
-  const shown = { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3' } as const;
-  const contextOf = (pems: TlsSource['current']): object => ({
-    ...pems,
-    ca: trustAnchors(pems.ca),
-    ...shown,
-  });
-  const keys = [secret ?? []].flat().map((each) => pskOf(each, 'admin'));
-  const context = { ...(tls ? contextOf(tls.current) : withoutCertificates), ...serverPsk(() => keys) };
-  const server = createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ...context }, handler);
-  tls?.onChange((next) => server.setSecureContext(contextOf(next)));
-  return answerPlainHttp(server, { timeoutMs: REQUEST_MS, servesPlain: secret !== undefined });
 };
 
 /** Answers what is not HTTP, too large or too slow. */

@@ -18,7 +18,7 @@ import { ClientConnection, type ConnectionParts, type Seat } from './connection.
 import { Hooks } from './hooks.ts';
 import { HttpApi } from './http-api.ts';
 import { MachineList } from './machine-list.ts';
-import { attach, listen, makeServer, pathOf, tlsOf } from './server.ts';
+import { attach, listen, makeListener, pathOf, tlsOf } from './server.ts';
 import { Sockets } from './sockets.ts';
 import { SparseLog } from '../util/sparse-log.ts';
 import { WebSockets } from './websockets.ts';
@@ -115,8 +115,9 @@ export class ClientPort {
       timeoutMs: this.#runtime.options.tuning.timeoutMs,
     });
     this.#tls = options.tls && tlsOf(options.tls, ports.clock);
+    const own = options.server === undefined ? makeListener(options, this.#tls, sockets) : undefined;
     // An HTTP/2 server emits requests and responses that are made to pass for those of HTTP/1.
-    const server = (options.server as Server | undefined) ?? makeServer(options, this.#tls, sockets);
+    const server = own?.server ?? (options.server as Server);
     const detach = attach(server, pathOf(options), sockets, {
       request: (request, response, rest) => void http.respond(request, response, rest),
       upgrade: (request, socket, head) => webSockets.upgrade(request, socket, head),
@@ -127,9 +128,9 @@ export class ClientPort {
       detach();
       server.off('listening', listening);
       sockets.destroyAll();
-      if (options.server === undefined) await new Promise((resolve) => server.close(resolve));
+      await own?.close();
     };
-    if (options.server === undefined) await listen(server, options.address ?? '');
+    if (own !== undefined) await listen(own, options.address ?? '');
     else listening();
     this.#tls?.watch((level, message) => telemetry.log(level, `clients: ${message}`, {}));
   }

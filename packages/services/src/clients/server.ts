@@ -1,12 +1,10 @@
 /** The HTTP server of the client port: one of its own, or a share of the user's. */
 
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { createServer as createHttps } from 'node:https';
 import type { Socket } from 'node:net';
 import { GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
-import { answerPlainHttp, trustAnchors } from '@gaios/transport-ws';
 import { invalidOptions, type Violation } from '@gaios/engine/internal';
-import { TlsReloader } from '@gaios/transport-ws/internal';
+import { Listener, TlsReloader } from '@gaios/transport-ws/internal';
 import { hasAuthority } from '../api/client-options.ts';
 import type { ClientsOptions, ClientsTls } from '../api/client-types.ts';
 import { HELLO_MS, KEEP_ALIVE_MS } from './limits.ts';
@@ -14,17 +12,11 @@ import { refuseAsFull, type Sockets } from './sockets.ts';
 import { isWebSocket, screenUpgrades } from './upgrade-offers.ts';
 import { refuseUpgrade } from './websockets.ts';
 
-// An `import` reads all exports of the module, and `WebSocket` loads undici.
-const { createServer: createHttp } = process.getBuiltinModule('node:http');
-
 export interface Handlers {
   /** `rest` is the URL behind the path of the port. */
   request(request: IncomingMessage, response: ServerResponse, rest: string): void;
   upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void;
 }
-
-/** How often Node checks for requests that take too long, ms. */
-const CHECK_MS = 1_000;
 
 const TAKEN = new Set(['request', 'checkContinue', 'upgrade']);
 
@@ -103,51 +95,22 @@ export const tlsOf = (tls: ClientsTls, clock: Pick<Clock, 'setTimer'>): TlsReloa
   }
 };
 
-export const makeServer = (
-  options: ClientsOptions,
-  tls: TlsReloader | undefined,
-  sockets: Sockets,
-): Server => {
-  const limits = {
-    requestTimeout: HELLO_MS,
-    headersTimeout: HELLO_MS,
-    keepAliveTimeout: KEEP_ALIVE_MS,
-    connectionsCheckingInterval: CHECK_MS,
-  };
-  const elsewhere = (_: IncomingMessage, response: ServerResponse): void =>
-    void response.writeHead(404).end();
-  const server = tls === undefined ? createHttp(limits) : secure(tls, hasAuthority(options), limits);
-  return server
-    .on('request', elsewhere)
-    .on('connection', (socket: Socket) => void (sockets.add(socket) || refuseAsFull(socket)));
-};
-
-const secure = (tls: TlsReloader, asksForCertificates: boolean, limits: object): Server => {
-  const contextOf = ({ ca, cert, key }: TlsReloader['current']): object => ({
-    cert,
-    key,
-    minVersion: 'TLSv1.3',
-    ...(asksForCertificates && { ca: trustAnchors(ca) }),
+export const makeListener = (options: ClientsOptions, tls: TlsReloader | undefined, sockets: Sockets): Listener => {
+  const listener = new Listener({
+    tls: tls?.current,
+    // The handshake goes through without a certificate, so that the refusal can say what is missing.
+    clientCertificate: hasAuthority(options) ? 'asked' : 'ignored',
+    timeoutMs: HELLO_MS,
+    http: { keepAliveTimeout: KEEP_ALIVE_MS },
+    onConnection: (socket) => void (sockets.add(socket) || refuseAsFull(socket)),
   });
-  // The handshake goes through without a certificate, so that the refusal can say what is missing.
-  const asking = { requestCert: asksForCertificates, rejectUnauthorized: false };
-  const server = createHttps({ ...limits, handshakeTimeout: HELLO_MS, ...contextOf(tls.current), ...asking });
-  tls.onChange((next) => server.setSecureContext(contextOf(next)));
-  return answerPlainHttp(server, { timeoutMs: HELLO_MS });
+  tls?.onChange((next) => listener.setTls(next));
+  listener.server.on('request', (_, response) => void response.writeHead(404).end());
+  return listener;
 };
 
 /** Rejects with TRANSPORT_ADDRESS. */
-export const listen = (server: Server, address: string): Promise<void> =>
-  new Promise((resolve, reject) => {
-    const { host, port } = parseAddress(address) ?? { host: '', port: 0 };
-    // Later errors concern single connections, and must not end the process.
-    server.on('error', (cause) =>
-      reject(
-        new GaiosError('TRANSPORT_ADDRESS', `the client port: ${cause.message}`, {
-          facts: { address },
-          cause,
-        }),
-      ),
-    );
-    server.listen(port, host, resolve);
+export const listen = (listener: Listener, address: string): Promise<void> =>
+  listener.listen(parseAddress(address) ?? { host: '', port: 0 }).catch((cause: Error) => {
+    throw new GaiosError('TRANSPORT_ADDRESS', `the client port: ${cause.message}`, { facts: { address }, cause });
   });

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import type { GaiosError } from '@gaios/sm-base';
+import { Connections, type OpenConnection } from '@gaios/transport-ws/internal';
 import { overloaded } from './backend.ts';
 import { Shares } from './shares.ts';
 
@@ -10,23 +11,15 @@ import { Shares } from './shares.ts';
 const DESCRIPTORS_SHARE = 0.5;
 const FULL = 'HTTP/1.1 503 Too Many Connections\r\nconnection: close\r\ncontent-length: 0\r\n\r\n';
 
-type Key = string | Socket;
-
-interface Counted {
-  readonly socket: Socket;
-  readonly remove: () => void;
-  /** Set while it counts towards the share of a client. */
-  user: { readonly subject: string | undefined } | undefined;
-}
+/** Set while a connection counts towards the share of a client. */
+type User = { readonly subject: string | undefined } | undefined;
 
 export class Sockets {
   readonly countMax: number;
   readonly #isShared: boolean;
   readonly #refused: () => void;
-  /** By the two ends, which a TLS socket shares with the socket below it. */
-  readonly #all = new Map<Key, Counted>();
-  /** Those that have not shown a token yet, or are between two requests; oldest first. */
-  readonly #dispensable = new Set<Key>();
+  /** Those are idle that have not shown a token yet, or are between two requests. */
+  readonly #connections = new Connections<User>((connection) => this.#release(connection));
   /** Counts the others. */
   readonly #shares: Shares;
 
@@ -39,88 +32,57 @@ export class Sockets {
   }
 
   get count(): number {
-    return this.#all.size;
+    return this.#connections.count;
   }
 
   /** If there is no room, the oldest idle connection makes way, so that these cannot lock clients out. False: full. */
   add(socket: Socket): boolean {
-    const key = keyOf(socket);
-    if (this.#all.has(key)) return true;
-    if (this.#all.size >= this.countMax) {
-      const [oldestKey] = this.#dispensable;
-      const oldest = oldestKey === undefined ? undefined : this.#all.get(oldestKey);
-      if (oldest === undefined) {
-        this.#refused();
-        return false;
-      }
-      oldest.remove();
-      oldest.socket.destroy();
+    if (this.#connections.find(socket) !== undefined) return true;
+    if (this.count >= this.countMax && !this.#connections.evict()) {
+      this.#refused();
+      return false;
     }
-    const remove = (): void => {
-      if (this.#all.get(key)?.remove !== remove) return;
-      this.#release(key);
-      this.#all.delete(key);
-      this.#dispensable.delete(key);
-      if (!socket.destroyed) socket.off('close', remove);
-    };
-    this.#all.set(key, { socket, remove, user: undefined });
-    this.#dispensable.add(key);
-    socket.on('close', remove);
+    this.#connections.add(socket, undefined);
     return true;
   }
 
   /** Its client has been let in, so it no longer makes way. Returns the refusal if the subject has used up its share. */
   trust(socket: Socket, subject: string | undefined): GaiosError | undefined {
-    const key = keyOf(socket);
-    const counted = this.#all.get(key);
-    if (counted === undefined) return undefined;
+    const connection = this.#connections.find(socket);
+    if (connection === undefined) return undefined;
     // The next request of a connection may arrive before the response to the last has closed.
-    this.#release(key);
+    this.#release(connection);
     if (!this.#shares.take(subject, 1)) {
       this.#refused();
       return overloaded('this subject has too many connections to this node');
     }
-    counted.user = { subject };
-    this.#dispensable.delete(key);
+    connection.state = { subject };
+    this.#connections.keep(connection);
     return undefined;
   }
 
   /** Its request is answered. On the user's server the next one may be theirs, so the connection is theirs again. */
   idle(socket: Socket): void {
-    const key = keyOf(socket);
-    if (this.#isShared) this.#all.get(key)?.remove();
-    else this.#release(key);
+    const connection = this.#connections.find(socket);
+    if (this.#isShared) connection?.remove();
+    else this.#release(connection);
   }
 
   destroyAll(): void {
-    for (const { socket } of this.#all.values()) socket.destroy();
+    this.#connections.destroyAll();
   }
 
-  #release(key: Key): void {
-    const counted = this.#all.get(key);
-    if (counted?.user === undefined) return;
-    this.#shares.release(counted.user.subject, 1);
-    counted.user = undefined;
-    this.#dispensable.add(key);
+  #release(connection: OpenConnection<User> | undefined): void {
+    if (connection?.state === undefined) return;
+    this.#shares.release(connection.state.subject, 1);
+    connection.state = undefined;
+    this.#connections.release(connection);
   }
 }
 
 export const refuseAsFull = (socket: Socket): void => {
   socket.on('error', () => {}).write(FULL);
   socket.destroy();
-};
-
-/** Only a cache, since each request looks up its socket several times. */
-const keys = new WeakMap<Socket, string>();
-
-/** A Unix socket has no addresses, and stands for itself. So does each stream of HTTP/2, which poses as a socket. */
-const keyOf = (socket: Socket): Key => {
-  const known = keys.get(socket);
-  if (known !== undefined) return known;
-  if (socket.remotePort === undefined || 'pushStream' in socket) return socket;
-  const key = `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
-  keys.set(socket, key);
-  return key;
 };
 
 /** Node.js has raised the soft limit at its start. Only Linux tells it cheaply. */

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { Connections, REQUESTS_MAX } from './connections.ts';
+import { AdminConnections, REQUESTS_MAX } from './connections.ts';
 
 test('neither idle connections nor long requests keep a probe out, and no long request is cut off', async () => {
-  const connections = new Connections();
+  const connections = new AdminConnections();
   const held: ServerResponse[] = [];
   const server = createServer((request, response) => {
     if (request.url === '/live') response.end();

@@ -19,14 +19,14 @@ const answer = [
 export interface PlainHttpOptions {
   /** A client that sends nothing for this long is disconnected, ms. */
   readonly timeoutMs: number;
-  readonly onPlain?: () => void;
+  readonly onPlain: () => void;
   /** Serve plain HTTP like HTTPS. For browsers, probes and older peers, which cannot use a pre-shared key. */
-  readonly servesPlain?: boolean;
+  readonly servesPlain: boolean;
 }
 
 /** Makes an HTTPS server answer plain HTTP, by default with 426. Call it before adding listeners for `connection`. */
 export function answerPlainHttp<S extends Server>(server: S, options: PlainHttpOptions): S {
-  const { timeoutMs, onPlain, servesPlain = false } = options;
+  const { timeoutMs, onPlain, servesPlain } = options;
   const startTls = server.listeners('connection');
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
@@ -38,7 +38,7 @@ export function answerPlainHttp<S extends Server>(server: S, options: PlainHttpO
       // A request begins with its method, a TLS handshake with the byte 22.
       const isPlain = servesPlain ? bytes[0] !== 22 : /[A-Z]/.test(bytes.toString('latin1', 0, 1));
       if (isPlain && !servesPlain) {
-        onPlain?.();
+        onPlain();
         socket.resume().end(answer, destroy);
         return;
       }

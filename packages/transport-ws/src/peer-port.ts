@@ -1,19 +1,18 @@
-/** The listening side: binds the port, upgrades connections, and limits what unauthenticated clients may hold open. */
+/** The port for peers: upgrades connections, and limits what unauthenticated clients may hold open. */
 
-import type { IncomingMessage, Server } from 'node:http';
-import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https';
+import type { IncomingMessage } from 'node:http';
 import dns from 'node:dns/promises';
 import { isIP, type AddressInfo, type Socket } from 'node:net';
 import stream, { type Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { formatAddress, GaiosError, type HostPort, type Metrics } from '@gaios/sm-base';
+import { Connections } from './listening/connections.ts';
+import { Listener } from './listening/listener.ts';
 import { isLoopbackIp } from './loopback.ts';
 import type { TransportTls, TransportTuning } from './options.ts';
-import { answerPlainHttp } from './plain-http.ts';
-import { provedPsk, serverPsk, withoutCertificates, type Psk } from './secrets/psk.ts';
+import { provedPsk, type Psk } from './secrets/psk.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
-import { serverTls } from './tls.ts';
 
 // This is the first module of a node that needs a recent built-in, and `duplexPair` is the newest one that a node needs.
 // Gaios imports neither it nor `zlib.crc32` by name, since a missing name is a SyntaxError before any code runs.
@@ -22,7 +21,7 @@ if (!('duplexPair' in stream)) {
   throw new GaiosError('UNSUPPORTED_RUNTIME', detail);
 }
 
-export interface ListenerParts {
+export interface PeerPortParts {
   readonly tls?: TransportTls | undefined;
   /** The pre-shared keys. With them, plain connections get as far as the handshake, too. Undefined: only certificates count. */
   readonly keys: (() => readonly Psk[]) | undefined;
@@ -40,46 +39,42 @@ type OnSocket = (ws: WebSocket, socket: Socket, tls: TransportTls | undefined) =
 
 const requestHeaderBytesMax = 8 * 1024;
 
-export class Listener {
-  readonly #parts: ListenerParts;
-  readonly #server: Server;
+export class PeerPort {
+  readonly #parts: PeerPortParts;
+  readonly #listener: Listener;
   readonly #upgrader: WebSocketServer;
-  /** Every TCP socket, even if it never got as far as TLS or HTTP. */
-  readonly #sockets = new Set<Socket>();
-  /**
-   * Sockets that are not WebSockets yet, oldest first, by remote end: with TLS, the upgrade gets another socket object.
-   */
-  readonly #strangers = new Map<string, { socket: Socket; tls: TransportTls | undefined }>();
+  /** Each with the certificates at its start. They are idle until they are WebSockets. */
+  readonly #connections = new Connections<TransportTls | undefined>();
   readonly #paths = new Map<string | undefined, OnSocket>();
   #tls: TransportTls | undefined;
   #refusing = false;
 
   /** @throws GaiosError INVALID_OPTIONS if the certificate or key cannot be used */
-  constructor(parts: ListenerParts) {
+  constructor(parts: PeerPortParts) {
     this.#parts = parts;
     this.#tls = parts.tls;
     const { tuning } = parts;
     this.#upgrader = new WebSocketServer({ ...socketOptions(tuning), noServer: true, clientTracking: false });
-    this.#server = this.#createServer();
-    this.#server.on('connection', (socket: Socket) => this.#connected(socket));
-    this.#server.on('request', (_request, response) => {
+    this.#listener = this.#createListener();
+    const { server } = this.#listener;
+    server.on('request', (_request, response) => {
       response.writeHead(426, { connection: 'close' }).end();
     });
-    this.#server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#upgrade(request, socket as Socket, head);
     });
-    this.#server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
+    server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
       // By the answer, a client that speaks TLS can tell that this port does not.
       if (error.code?.startsWith('HPE_') && socket.writable)
         return this.#refuse(socket as Socket, 'http', 400);
       this.#turnAway('http');
       socket.destroy();
     });
-    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) =>
+    server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) =>
       this.#tlsFailed(socket, error.code),
     );
     // Node would refuse a client that has a key for its lack of a certificate, so a port with both leaves that to us.
-    this.#server.prependListener('secureConnection', (socket: Partial<TLSSocket> & Socket) => {
+    server.prependListener('secureConnection', (socket: Partial<TLSSocket> & Socket) => {
       if (socket.encrypted !== true || socket.authorized === true || provedPsk(socket)) return;
       this.#tlsFailed(socket as TLSSocket);
       socket.destroy();
@@ -102,27 +97,17 @@ export class Listener {
         `${formatAddress(address)} is ${ip}: not on loopback, and there is neither a secret nor TLS`,
       );
     }
-    const server = this.#server;
-    const error = await new Promise<Error | undefined>((resolved) => {
-      const settle = (failure?: Error): void => {
-        server.off('error', settle).off('close', settle).off('listening', settle);
-        resolved(failure);
-      };
-      // If the server is destroyed in this same turn, it emits `close` but never `listening`.
-      server.on('error', settle).on('close', settle).on('listening', settle);
-      server.listen({ host: ip, port: address.port, exclusive: true });
-    });
-    if (error) throw cannotListen(address, error);
-    // Later failures, such as running out of descriptors while accepting, must not end the process.
-    this.#server.on('error', () => this.#turnAway('accept'));
-    const bound = this.#server.address() as AddressInfo | null;
+    await this.#listener
+      .listen({ host: ip, port: address.port, exclusive: true })
+      .catch((error: Error) => Promise.reject(cannotListen(address, error)));
+    const bound = this.#listener.server.address() as AddressInfo | null;
     return { host: address.host, port: bound?.port ?? address.port };
   }
 
   /** For new connections. @throws GaiosError INVALID_OPTIONS if the certificate or key cannot be used */
   setTls(tls: TransportTls): void {
     try {
-      (this.#server as HttpsServer).setSecureContext(serverTls(tls));
+      this.#listener.setTls(tls);
     } catch (error) {
       throw invalidTls(error);
     }
@@ -136,28 +121,23 @@ export class Listener {
 
   /** Closes everything that is left. */
   destroy(): void {
-    this.#server.close();
-    for (const socket of this.#sockets) socket.destroy();
+    void this.#listener.close();
+    this.#connections.destroyAll();
   }
 
-  #createServer(): Server {
+  #createListener(): Listener {
     const { tls, tuning, keys } = this.#parts;
-    const options = {
-      maxHeaderSize: requestHeaderBytesMax,
-      headersTimeout: tuning.handshakeTimeoutMs,
-      requestTimeout: tuning.handshakeTimeoutMs,
-      connectionsCheckingInterval: tuning.handshakeTimeoutMs,
-    };
+    const timeoutMs = tuning.handshakeTimeoutMs;
     try {
-      const timeoutMs = tuning.handshakeTimeoutMs;
-      const server = createHttpsServer({
-        ...options,
-        ...(tls ? serverTls(tls) : withoutCertificates),
-        ...(keys && { ...serverPsk(keys), rejectUnauthorized: false }),
-        handshakeTimeout: timeoutMs,
+      return new Listener({
+        tls,
+        keys,
+        clientCertificate: keys ? 'asked' : 'required',
+        timeoutMs,
+        http: { maxHeaderSize: requestHeaderBytesMax, connectionsCheckingInterval: timeoutMs },
+        onConnection: (socket) => this.#connected(socket),
+        onTurnedAway: (why) => this.#turnAway(why),
       });
-      const servesPlain = keys !== undefined;
-      return answerPlainHttp(server, { timeoutMs, servesPlain, onPlain: () => this.#turnAway('tls') });
     } catch (error) {
       throw invalidTls(error);
     }
@@ -172,28 +152,11 @@ export class Listener {
     else if (code === 'ERR_SSL_NO_SUITABLE_SIGNATURE_ALGORITHM') this.#parts.onNoKey(from);
   }
 
+  /** A peer needs only a moment for its upgrade, so the oldest connection without one makes way. */
   #connected(socket: Socket): void {
-    const end = endOf(socket);
-    this.#sockets.add(socket);
-    this.#strangers.set(end, { socket, tls: this.#tls });
-    socket.on('close', () => {
-      this.#sockets.delete(socket);
-      if (this.#strangers.get(end)?.socket === socket) this.#strangers.delete(end);
-    });
-    if (this.#sockets.size > this.#parts.tuning.connectionsMax) this.#makeRoom();
-  }
-
-  /**
-   * Drops the oldest. A peer needs only a moment, and clients that just hold on to connections must not keep it out.
-   */
-  #makeRoom(): void {
-    for (const [end, { socket }] of this.#strangers) {
-      this.#turnAway('too-many');
-      this.#strangers.delete(end);
-      this.#sockets.delete(socket);
-      socket.destroy();
-      return;
-    }
+    const connections = this.#connections;
+    connections.add(socket, this.#tls);
+    if (connections.count > this.#parts.tuning.connectionsMax && connections.evict()) this.#turnAway('too-many');
   }
 
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
@@ -207,11 +170,11 @@ export class Listener {
     // A node with `discover` listens before it can have peers.
     if (this.#refusing || !onSocket)
       return this.#refuse(socket, this.#refusing ? 'closing' : 'starting', 503);
-    const stranger = this.#strangers.get(endOf(socket));
-    if (!stranger) return void socket.destroy();
-    this.#strangers.delete(endOf(socket));
+    const connection = this.#connections.find(socket);
+    if (!connection) return void socket.destroy();
+    this.#connections.keep(connection);
     socket.setNoDelay(true);
-    this.#upgrader.handleUpgrade(request, socket, head, (ws) => onSocket(ws, socket, stranger.tls));
+    this.#upgrader.handleUpgrade(request, socket, head, (ws) => onSocket(ws, socket, connection.state));
   }
 
   #refuse(socket: Socket, why: string, status: number): void {
@@ -228,10 +191,6 @@ export class Listener {
 function invalidTls(cause: unknown): GaiosError {
   const violations = [`tls: ${(cause as Error).message}`];
   return new GaiosError('INVALID_OPTIONS', violations[0], { facts: { violations }, cause });
-}
-
-function endOf({ remoteAddress, remotePort }: Socket): string {
-  return `${remoteAddress} ${remotePort}`;
 }
 
 async function resolve({ host, port }: HostPort): Promise<string> {
