@@ -16,29 +16,30 @@ const TLS_FAILURE = /CERT|SSL|TLS|EPROTO|SIGNATURE/;
 
 /** @throws GaiosError INVALID_OPTIONS */
 export const nodePorts = (tls: ClientTls | undefined): ClientPorts => {
-  const options = { perMessageDeflate: false, lookup: rotatingLookup(), ...(tls && tlsOptionsOf(tls)) };
   const timers = new Set<NodeJS.Timeout>();
   let isReleased = false;
+  const clock: ClientPorts['clock'] = {
+    monotonicMs,
+    defer: (callback) => void setImmediate(callback),
+    setTimer: (delayMs, callback) => {
+      const timer = setTimeout(() => {
+        timers.delete(timer);
+        callback();
+      }, delayMs);
+      if (delayMs > BRIEF_MS) timers.add(isReleased ? timer.unref() : timer);
+      return {
+        cancel: () => {
+          timers.delete(timer);
+          clearTimeout(timer);
+        },
+      };
+    },
+  };
+  const options = { perMessageDeflate: false, lookup: rotatingLookup(clock), ...(tls && tlsOptionsOf(tls)) };
   return {
     random: systemRandom,
     openSocket: (url, handlers) => openSocket(url, handlers, options),
-    clock: {
-      monotonicMs,
-      defer: (callback) => void setImmediate(callback),
-      setTimer: (delayMs, callback) => {
-        const timer = setTimeout(() => {
-          timers.delete(timer);
-          callback();
-        }, delayMs);
-        if (delayMs > BRIEF_MS) timers.add(isReleased ? timer.unref() : timer);
-        return {
-          cancel: () => {
-            timers.delete(timer);
-            clearTimeout(timer);
-          },
-        };
-      },
-    },
+    clock,
     release: () => {
       isReleased = true;
       for (const timer of timers) timer.unref();

@@ -1,6 +1,7 @@
 import crypto from 'node:crypto';
 import dns from 'node:dns';
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { nodePorts } from './node-ports.ts';
 import { rotatingLookup } from './rotating-lookup.ts';
 
 type Callback = (error: Error | null, addresses: dns.LookupAddress[]) => void;
@@ -25,7 +26,7 @@ test.each(['hashes', 'lookups'])(
   async (work) => {
     if (work === 'hashes') jest.spyOn(crypto, 'randomBytes').mockImplementation(() => {});
     const asked = holdLookups(work === 'lookups');
-    const lookup = rotatingLookup();
+    const lookup = rotatingLookup(nodePorts(undefined).clock);
     const dial = (): Promise<unknown> =>
       new Promise((resolve) => lookup('gaios.test', {}, (error, address) => resolve(error ?? address)));
     const first = dial();
@@ -45,7 +46,7 @@ test.each(['hashes', 'lookups'])(
 
 test('a name that has moved is not dialled at its former address while the name server is slow', async () => {
   const asked = holdLookups(false);
-  const lookup = rotatingLookup();
+  const lookup = rotatingLookup(nodePorts(undefined).clock);
   const dial = (): Promise<unknown> =>
     new Promise((resolve) => lookup('gaios.test', {}, (_, address) => resolve(address)));
   const first = dial();

@@ -5,12 +5,13 @@ import { connect as connectTls } from 'node:tls';
 import type { IncomingMessage } from 'node:http';
 import { WebSocket, type ClientOptions } from 'ws';
 import { formatAddress, type Clock, type HostPort, type Timer } from '@gaios/sm-base';
+import type { HostAddress, Resolved, Resolver } from '@gaios/sm-base/internal';
 import type { Credential } from './credentials.ts';
+import { lookupProblem } from './hosts.ts';
 import { isLoopbackIp } from './loopback.ts';
 import type { TransportTuning } from './options.ts';
 import { asksForTls } from './listening/plain-http.ts';
 import { clientPsk, mismatchOf, type Mismatch } from './secrets/psk.ts';
-import { slowLookup, type Resolved, type Resolver } from './resolver.ts';
 import { connectTcp } from './tcp.ts';
 import { clientTls, isTlsFailure, type NodeOnRecord } from './tls.ts';
 import { socketOptions } from './socket-options.ts';
@@ -43,13 +44,15 @@ export class Dial {
   #step: 'dns' | 'tcp' | 'upgrade' = 'dns';
   #abortStep: () => void;
   #dnsProblem: string | undefined;
+  /** The address that is dialled first. */
+  #first: HostAddress | undefined;
   #over = false;
 
   constructor(parts: DialParts) {
     const { target, clock, tuning, resolver } = parts;
     this.#parts = parts;
     this.#timer = clock.setTimer(tuning.handshakeTimeoutMs, () =>
-      this.#fail(this.#step === 'dns' ? slowLookup(target.host) : 'no answer in time'),
+      this.#fail(this.#step === 'dns' ? lookupProblem(target.host, 'late') : 'no answer in time'),
     );
     this.#abortStep = resolver.resolve(target.host, (resolved) => this.#connect(resolved));
   }
@@ -66,9 +69,11 @@ export class Dial {
 
   #connect({ addresses, problem }: Resolved): void {
     const { target, clock, tuning } = this.#parts;
-    if (addresses.length === 0) return this.#fail(problem ?? `DNS has no address for ${target.host}`);
+    const why = problem && lookupProblem(target.host, problem);
+    if (addresses.length === 0) return this.#fail(why ?? `DNS has no address for ${target.host}`);
     this.#step = 'tcp';
-    this.#dnsProblem = problem;
+    this.#dnsProblem = why;
+    [this.#first] = addresses;
     this.#abortStep = connectTcp({
       target,
       addresses,
@@ -137,6 +142,8 @@ export class Dial {
   #fail(reason: string, refused = false): void {
     if (!this.#end()) return;
     this.#abortStep();
+    // Only after a failure, since the system puts the address first that is most likely to work.
+    if (this.#first) this.#parts.resolver.passOver(this.#parts.target.host, this.#first);
     const dns =
       this.#dnsProblem === undefined ? '' : ` (its last known address was tried: ${this.#dnsProblem})`;
     this.#parts.onFailed(reason + dns, refused);

@@ -1,16 +1,39 @@
 /** What the system knows about hosts: the addresses of a name, and those of this computer. */
 
 import { createSocket } from 'node:dgram';
+import callbackDns from 'node:dns';
 import dns, { type Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { isIPv6, SocketAddress } from 'node:net';
+import { isIP, isIPv6, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { setImmediate } from 'node:timers';
 import { formatAddress, GaiosError } from '@gaios/sm-base';
-import { failedLookup, isInvalidHost } from './resolver.ts';
+import type { LookupRequest } from '@gaios/sm-base/internal';
 
 /** Any port will do, since nothing is sent. */
 const discardPort = 9;
+
+/** Such a host has no address (RFC 6761), so it is never looked up. */
+const isInvalidHost = (host: string): boolean => /\.invalid\.?$/i.test(host);
+
+/** The lookup of a `Resolver` that dials peers. */
+export function lookUpPeer({ name, done }: LookupRequest): void {
+  const family = isIP(name);
+  // The hints are those of `net.connect`.
+  const hints = process.platform === 'win32' ? 0 : callbackDns.ADDRCONFIG;
+  if (family !== 0) setImmediate(done, null, [{ address: name, family }]);
+  else if (isInvalidHost(name)) setImmediate(done, Object.assign(new Error(name), { code: 'ENOTFOUND' }), []);
+  else callbackDns.lookup(name, { all: true, hints }, done);
+}
+
+/** For people: why a name has no addresses, or why they may be out of date. */
+export function lookupProblem(name: string, problem: 'late' | NodeJS.ErrnoException): string {
+  if (problem === 'late') return `the DNS lookup of ${name} has not answered yet`;
+  return problem.code === 'ENOTFOUND'
+    ? `${name} is unknown to DNS`
+    : `the DNS lookup of ${name} failed: ${problem.code ?? problem.message}`;
+}
 
 /** Of one family, since a node that has both would count twice. `lookup` also reads /etc/hosts, and the search domains. */
 export async function resolveAll(host: string): Promise<string[]> {
@@ -57,7 +80,7 @@ function readResolvConf(): string | undefined {
 async function query<T>(name: string, ask: () => Promise<T>): Promise<T> {
   if (isInvalidHost(name)) throw new GaiosError('TRANSPORT_ADDRESS', `${name} is unknown to DNS`);
   return ask().catch((cause: NodeJS.ErrnoException) => {
-    throw new GaiosError('TRANSPORT_ADDRESS', failedLookup(name, cause), { cause });
+    throw new GaiosError('TRANSPORT_ADDRESS', lookupProblem(name, cause), { cause });
   });
 }
 

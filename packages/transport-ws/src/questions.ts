@@ -7,6 +7,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { formatAddress, GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
 import type { DiscoveryNetwork, DiscoveryOptions } from '@gaios/sm-base/internal';
+import type { Resolver } from '@gaios/sm-base/internal';
 import type { WebSocket } from 'ws';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
 import { provingWith, stillFitting, type Credential, type Credentials } from './credentials.ts';
@@ -16,7 +17,6 @@ import { protocolVersions } from './hello.ts';
 import { canonicalIp, interfaceIps, resolveAll, sourceFor, SrvResolver } from './hosts.ts';
 import { isSecured, type TransportOptions, type TransportTuning } from './options.ts';
 import type { Mismatch } from './secrets/psk.ts';
-import type { Resolver } from './resolver.ts';
 import { questionPath } from './socket-options.ts';
 import { certified, hasOwnUri, namesNode, whyNoNode } from './tls.ts';
 

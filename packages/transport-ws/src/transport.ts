@@ -20,6 +20,7 @@ import {
   type Metrics,
   type Verdict,
 } from '@gaios/sm-base';
+import { Resolver } from '@gaios/sm-base/internal';
 import type { PeerAddress, PeerStatus, Random, Timer, Transport, TransportHandlers } from '@gaios/sm-base';
 import { OPEN_DISCOVERY, type DiscoveryNetwork, type DiscoveryOptions } from '@gaios/sm-base/internal';
 import type { WebSocket } from 'ws';
@@ -37,6 +38,7 @@ import { Dial } from './dial.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
 import { protocolVersions, type Hello } from './hello.ts';
 import type { DialAttempt, Link, LinkObserver } from './link.ts';
+import { lookUpPeer } from './hosts.ts';
 import { PeerPort } from './peer-port.ts';
 import {
   checkOptions,
@@ -51,7 +53,6 @@ import { Peer, type Boots } from './peer.ts';
 import type { Mismatch, Psk } from './secrets/psk.ts';
 import { Questions } from './questions.ts';
 import { Renewals } from './renewals.ts';
-import { Resolver } from './resolver.ts';
 import { questionPath, upgradePath } from './socket-options.ts';
 import { certified, whyNoNode, whyNotNode, type NodeOnRecord } from './tls.ts';
 
@@ -123,7 +124,7 @@ export class WebSocketTransport implements Transport {
     this.#credentials = new Credentials(options);
     this.#renewals = new Renewals(this.#tuning);
     this.#observer = this.#observe();
-    this.#resolver = new Resolver(ports.clock, this.#tuning.lookupWaitMs);
+    this.#resolver = new Resolver(this.#tuning.lookupWaitMs, { clock: ports.clock, lookUp: lookUpPeer });
     this.#port = new PeerPort({
       tls: options.tls,
       keys: this.#credentials.usesKeys ? () => this.#keys() : undefined,

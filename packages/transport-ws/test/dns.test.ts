@@ -1,7 +1,8 @@
 /** Slow and failing DNS. The lookup is replaced, so no resolver is asked. */
 
 import dns from 'node:dns';
-import { Socket } from 'node:net';
+import { once } from 'node:events';
+import { createServer, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { addressOf, closeAll, eventually, identity, isUp, pause, secret, startNode } from './support.ts';
 
@@ -97,3 +98,23 @@ test.each(['hangs', 'fails'])('while the lookup %s, the last good address is dia
   await until(() => isUp(one, 2));
   expect(asked.length).toBeLessThanOrEqual(1);
 });
+
+(process.platform === 'linux' ? test : test.skip)(
+  'the next address of a name gets its turn, when the first accepts connections and says nothing',
+  async () => {
+    const two = await startNode({ identity: identity(2), secret, peers: [{ nodeId: 1, address: '127.0.0.1:1' }] });
+    const port = Number(addressOf(two).address.split(':').at(-1));
+    const frozen = createServer((socket) => socket.on('error', () => {}).resume());
+    jest.mocked(dns.lookup).mockImplementationOnce((host, ...rest) => {
+      process.nextTick(rest.at(-1) as Callback, null, [{ address: host, family: 4 }]);
+    });
+    await once(frozen.listen(port, '127.0.0.2').unref(), 'listening');
+    const peers = [{ nodeId: 2, address: `two.test:${port}` }];
+    const one = await startNode({ identity: identity(1), secret, peers, tuning: { handshakeTimeoutMs: 500 } });
+    await eventually(() => {
+      asked.shift()?.(null, [{ address: '127.0.0.2', family: 4 }, ...loopback]);
+      return isUp(one, 2);
+    });
+    frozen.close();
+  },
+);

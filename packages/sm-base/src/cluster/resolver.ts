@@ -1,0 +1,115 @@
+/**
+ * Looks up host names, for nodes and clients. A lookup cannot be cancelled, and libuv runs only two at a time. If each dial
+ * made its own, those for one slow name would pile up and delay all other names for minutes. So at most one lookup per
+ * host is under way, and while it is late, the last good addresses are used.
+ *
+ * Node.js always dials the first address of a name, even if the node there is frozen. So the addresses take turns.
+ */
+
+import type { Clock } from '../ports.ts';
+
+export interface HostAddress {
+  readonly address: string;
+  readonly family: number;
+}
+
+export interface Resolved {
+  /** In the order in which to dial them. Empty if the name has never been resolved. */
+  readonly addresses: readonly HostAddress[];
+  /** Why the addresses are only the last good ones: the lookup is late, or has failed with this error. */
+  readonly problem?: 'late' | Error;
+}
+
+export interface LookupRequest {
+  readonly name: string;
+  /** Whether the host has last good addresses. */
+  readonly isKnown: boolean;
+  /** From this call on, dials wait for the lookup however long it takes. */
+  readonly insist: () => void;
+  /** Must not be called before `lookUp` has returned. */
+  readonly done: (error: Error | null, addresses: readonly HostAddress[]) => void;
+}
+
+export interface ResolverPorts {
+  readonly clock: Pick<Clock, 'monotonicMs' | 'setTimer'>;
+  readonly lookUp: (request: LookupRequest) => void;
+}
+
+type Waiter = (resolved: Resolved) => void;
+
+interface Lookup {
+  lateAtMs: number;
+  readonly waiters: Set<Waiter>;
+}
+
+interface Host {
+  lastGood: readonly HostAddress[];
+  /** The addresses that have had their turn, the latest last. A counter would not do, since the name server may rotate as well. */
+  passed: readonly string[];
+  /** Set while a lookup is under way. */
+  lookup?: Lookup | undefined;
+}
+
+export class Resolver {
+  readonly #waitMs: number;
+  readonly #ports: ResolverPorts;
+  readonly #hosts = new Map<string, Host>();
+
+  /** @param waitMs how long a lookup may take before the last good addresses are used */
+  constructor(waitMs: number, ports: ResolverPorts) {
+    this.#waitMs = waitMs;
+    this.#ports = ports;
+  }
+
+  /** Calls back once, and never before it has returned. Returns a function that cancels the call. */
+  resolve(name: string, callback: Waiter): () => void {
+    const { clock } = this.#ports;
+    const host = this.#hosts.get(name.toLowerCase()) ?? { lastGood: [], passed: [] };
+    this.#hosts.set(name.toLowerCase(), host);
+    const lookup = host.lookup ?? this.#lookUp(name, host);
+    const cancel = (): void => {
+      lookup.waiters.delete(waiter);
+      timer?.cancel();
+    };
+    const waiter: Waiter = (resolved) => {
+      cancel();
+      callback(resolved);
+    };
+    const late = (): void => {
+      if (lookup.lateAtMs < Infinity) waiter({ addresses: inTurn(host), problem: 'late' });
+    };
+    const leftMs = Math.max(0, lookup.lateAtMs - clock.monotonicMs());
+    const timer = leftMs < Infinity ? clock.setTimer(leftMs, late) : undefined;
+    lookup.waiters.add(waiter);
+    return cancel;
+  }
+
+  /** Puts an address behind the others of its name. */
+  passOver(name: string, { address }: HostAddress): void {
+    const host = this.#hosts.get(name.toLowerCase());
+    if (host === undefined) return;
+    const isCurrent = (each: string): boolean => host.lastGood.some((found) => found.address === each);
+    host.passed = [...host.passed.filter((each) => each !== address && isCurrent(each)), address];
+  }
+
+  #lookUp(name: string, host: Host): Lookup {
+    const { clock, lookUp } = this.#ports;
+    const isKnown = host.lastGood.length > 0;
+    const lateAtMs = isKnown ? clock.monotonicMs() + this.#waitMs : Infinity;
+    const lookup = { lateAtMs, waiters: new Set<Waiter>() };
+    lookUp({
+      name,
+      isKnown,
+      insist: () => void (lookup.lateAtMs = Infinity),
+      done: (error, addresses) => {
+        host.lookup = undefined;
+        if (!error) host.lastGood = addresses;
+        for (const waiter of lookup.waiters) waiter({ addresses: inTurn(host), ...(error && { problem: error }) });
+      },
+    });
+    return (host.lookup = lookup);
+  }
+}
+
+const inTurn = ({ lastGood, passed }: Host): HostAddress[] =>
+  lastGood.toSorted((a, b) => passed.indexOf(a.address) - passed.indexOf(b.address));
