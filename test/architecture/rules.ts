@@ -101,6 +101,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/transport-ws/secrets/internal',
     '@gaios/engine',
     '@gaios/autopilot',
+    '@gaios/autopilot/placement/internal',
     '@gaios/services',
   ),
   'packages/node': impure(

@@ -1,6 +1,6 @@
 /** Decides where the replicas and masters of all groups should be (docs/scaling.md). Pure. */
 
-import { assign, type Demand, type Site } from '@gaios/autopilot/placement/internal';
+import { assign, assignLeaders, type Demand, type Site } from '@gaios/autopilot/placement/internal';
 import { CliError } from '../failure.ts';
 
 /** The default of `masterPriority`. This command does not load the engine, which defines it. */
@@ -96,16 +96,20 @@ const plan = (
     nodes,
     groups.map((group, at) => voterDemand(group, wishes[at]!, candidates)),
   );
-  const masters = assign(
-    nodes,
-    groups.map((group, at) => masterDemand(group, wishes[at]!, preferred(nodes, group, voters[at]!))),
+  const priorities = new Map(nodes.map((node) => [node.nodeId, node.priorities]));
+  const masters = assignLeaders(
+    groups.map((group, at) => ({
+      leader: group.master,
+      candidates: masterCandidates(group, wishes[at]!, voters[at]!),
+      priorityOf: (nodeId) => priorities.get(nodeId)?.get(group.groupIdx) ?? DEFAULT_PRIORITY,
+    })),
   );
   return groups.map((group, at) => {
     const { groupIdx, isJoint } = group;
     const followers = groupIdx === 0 ? nodes.map(({ nodeId }) => nodeId) : wishes[at]!.learners;
     const learners = followers.filter((nodeId) => !voters[at]!.includes(nodeId));
     const from = { voters: group.voters, learners: group.learners, master: group.master };
-    const to = { voters: voters[at]!, learners, master: masters[at]![0] ?? 0 };
+    const to = { voters: voters[at]!, learners, master: masters[at]! };
     const isSame = String(from.voters) === String(to.voters) && String(from.learners) === String(learners);
     return { groupIdx, from, to, changesMembers: isJoint || !isSame };
   });
@@ -140,25 +144,12 @@ const voterDemand = (
   });
 };
 
-/** The voters with the highest priority in this group. */
-const preferred = (
-  nodes: readonly NodeLayout[],
-  { groupIdx }: GroupLayout,
-  voters: readonly number[],
-): number[] => {
-  const priorityOf = (id: number): number =>
-    nodes.find(({ nodeId }) => nodeId === id)?.priorities?.get(groupIdx) ?? DEFAULT_PRIORITY;
-  const highest = Math.max(...voters.map(priorityOf));
-  return voters.filter((nodeId) => priorityOf(nodeId) === highest);
-};
-
-const masterDemand = (
+const masterCandidates = (
   { usesMaster, master }: GroupLayout,
   { keepsMaster, count }: Wish,
   voters: readonly number[],
-): Demand => {
-  if (keepsMaster) return { fixed: [master], count: 0, costs: new Map() };
+): readonly number[] => {
+  if (keepsMaster) return [master];
   // A group that keeps its voters and is just electing a master is none of this plan's business.
-  if (!usesMaster || (count === 0 && master === 0)) return { fixed: [], count: 0, costs: new Map() };
-  return { fixed: [], count: 1, costs: new Map(voters.map((id) => [id, id === master ? 0 : 1])) };
+  return !usesMaster || (count === 0 && master === 0) ? [] : voters;
 };

@@ -155,17 +155,17 @@ describe('masters', () => {
     const balanced = await live.run(['master', 'balance', '--json']);
     expect(balanced.code).toBe(0);
     expect(JSON.parse(balanced.out)).toMatchObject({
-      nodes: [{ nodeId: 1, moved: [{ groupIdx: 0 }], leads: 1, failed: [] }, { moved: [] }, { moved: [] }],
+      nodes: [{ nodeId: 1, moved: [{ groupIdx: 1 }], leads: 1, failed: [] }, { moved: [] }, { moved: [] }],
     });
 
-    expect(await live.run(['master', 'drop', 1])).toMatchObject({
+    expect(await live.run(['master', 'drop', 0])).toMatchObject({
       code: 0,
-      out: 'the master of group 1 has stepped down\n',
+      out: 'the master of group 0 has stepped down\n',
     });
     await Promise.any(
-      [2, 3].map((id) => live.node(id).waitFor({ groupIdx: 1, master: id }, { timeoutMs: 20_000 })),
+      [2, 3].map((id) => live.node(id).waitFor({ groupIdx: 0, master: id }, { timeoutMs: 20_000 })),
     );
-    expect(live.node(1).isMaster(1)).toBe(false);
+    expect(live.node(1).isMaster(0)).toBe(false);
   });
 });
 
