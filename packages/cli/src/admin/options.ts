@@ -1,11 +1,10 @@
 /** Options of all commands for live nodes: the admin ports to ask, and the credentials. */
 
-import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
-import { SECRET_BYTES_MIN, secretOf } from '@gaios/operations/client/internal';
-import { cleanPem, isSameAddress, printable } from '@gaios/sm-base';
+import { cleanPem, isSameAddress } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { withExamples, withJson } from '../command.ts';
+import { secretIn, tokenIn } from '../credential-files.ts';
 import { unreadable, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { address, withoutCredentials } from '../parse.ts';
@@ -111,11 +110,11 @@ const addressOfVariable = (text: string): string => {
 
 const credentialsOf = (flags: AdminFlags, io: CliIo): Credentials => {
   const secrets = pathsOf(flags.secretFile ?? io.env[SECRET_FILE_VARIABLE] ?? '').map(secretIn);
-  const token = tokenIn(flags.tokenFile ?? io.env[TOKEN_FILE_VARIABLE]);
+  const tokenFile = flags.tokenFile ?? io.env[TOKEN_FILE_VARIABLE] ?? '';
   return {
     ...tlsOf(flags.tlsCa === undefined ? { ...tlsOfServer(io), ...flags } : flags),
     ...(secrets.length === 0 ? {} : { secrets }),
-    ...(token === undefined ? {} : { token }),
+    ...(tokenFile === '' ? {} : { token: tokenIn(tokenFile) }),
   };
 };
 
@@ -128,27 +127,6 @@ const tlsOfServer = ({ env }: CliIo): AdminFlags => ({
 
 /** A server lists several files in the same variable while its secret is changed. A name may contain a comma, too. */
 const pathsOf = (text: string): string[] => (existsSync(text) ? [text] : listed(text));
-
-/** A node that was given the whole file also accepts its trimmed text, unless that is too short for a secret. */
-const secretIn = (path: string): Uint8Array => {
-  const file = fileOf('secret file', path)!;
-  const secret = Buffer.from(secretOf(file));
-  return secret.length < SECRET_BYTES_MIN ? file : secret;
-};
-
-export const tokenIn = (path: string | undefined): string | undefined => {
-  const [file, what] = [fileOf('token file', path), printable(`token file ${path}`)];
-  if (file === undefined) return undefined;
-  if (!isUtf8(file)) throw usageError(`${what}: a token must be one line of UTF-8 text`);
-  return tokenOf(file.toString(), what);
-};
-
-/** The token as Node puts it into a header: one byte for each character. */
-export const tokenOf = (text: string, what: string): string => {
-  const token = text.trim();
-  if (!/^(\t|\P{Cc})*$/u.test(token)) throw usageError(`${what}: a token must be one line of UTF-8 text`);
-  return /[\u0100-\uFFFF]/.test(token) ? Buffer.from(token).toString('latin1') : token;
-};
 
 const tlsOf = ({ tlsCa, tlsCert, tlsKey, tlsServerName }: AdminFlags): Pick<Credentials, 'tls'> => {
   const ca = pemOf('--tls-ca', tlsCa);
@@ -163,14 +141,9 @@ const tlsOf = ({ tlsCa, tlsCert, tlsKey, tlsServerName }: AdminFlags): Pick<Cred
 };
 
 export const pemOf = (what: string, path: string | undefined): string | undefined => {
-  const file = fileOf(what, path);
-  return file && cleanPem(file);
-};
-
-const fileOf = (what: string, path: string | undefined): Buffer | undefined => {
   if (path === undefined || path === '') return undefined;
   try {
-    return readFileSync(path);
+    return cleanPem(readFileSync(path));
   } catch (error) {
     throw unreadable(what, error);
   }

@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
-import { listed, pemOf, tokenIn, tokenOf } from '../admin/options.ts';
+import { listed, pemOf } from '../admin/options.ts';
+import { tokenIn } from '../credential-files.ts';
 import { withJson } from '../command.ts';
 import { usageError, type CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -85,14 +86,15 @@ export const partsOf = (flags: CallFlags, io: CliIo): PortsParts => {
 };
 
 const tokenFrom = ({ tokenFile }: CallFlags, { env }: CliIo): string | undefined => {
-  const given = env[TOKEN_VARIABLE] ?? '';
-  if (tokenFile === undefined && given.trim() !== '') return tokenOf(given, TOKEN_VARIABLE);
+  const given = env[TOKEN_VARIABLE]?.trim();
+  if (tokenFile === undefined && given) {
+    if (/\p{Cc}/u.test(given)) throw usage(`${TOKEN_VARIABLE} must be one line of text`);
+    return given;
+  }
   // A server lists several files while its token is changed.
   const ofServer = env[TOKEN_FILE_VARIABLE] ?? '';
   const path = tokenFile ?? (existsSync(ofServer) ? ofServer : listed(ofServer)[0]);
-  const token = tokenIn(path);
-  if (token === '') throw usage(`the token file ${path} is empty`);
-  return token;
+  return path ? tokenIn(path) : undefined;
 };
 
 const tlsOf = ({ tlsCa, tlsCert, tlsKey }: CallFlags, { env }: CliIo): PortsParts['tls'] => {

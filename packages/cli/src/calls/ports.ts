@@ -5,6 +5,7 @@ import { request as httpsRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
+import { bearer } from '../credential-files.ts';
 import { CliError } from '../failure.ts';
 
 export interface PortsParts {
@@ -104,10 +105,10 @@ export class ClientPorts {
     const url = new URL(base.href.replace(/\/$/, '') + path);
     for (const [name, value] of Object.entries(query === undefined ? {} : { ...query, timeoutMs }))
       if (value !== undefined) url.searchParams.set(name, String(value));
-    const bearer = token();
+    const given = token();
     const headers = {
       ...request.headers,
-      ...(bearer !== undefined && { authorization: `Bearer ${bearer}` }),
+      ...(given !== undefined && { authorization: bearer(given) }),
       ...(body !== undefined && { 'content-type': 'application/json' }),
     };
     const isSecure = url.protocol === 'https:';

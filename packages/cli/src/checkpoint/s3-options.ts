@@ -1,10 +1,10 @@
 /** The options of commands for S3. They have the names of the server's settings, so a command works in its environment. */
 
-import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { S3Settings } from 'gaios';
 import { isS3, s3Violations, withVariables } from '@gaios/backups/internal';
-import { unreadable, usageError } from '../failure.ts';
+import { tokenIn } from '../credential-files.ts';
+import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 
 export interface S3Flags {
@@ -46,18 +46,10 @@ export const s3Of = (location: string, flags: S3Flags, { env }: CliIo): S3Settin
     region: setting(flags.s3Region, 'REGION'),
     credentials: setting(flags.s3Credentials, 'CREDENTIALS'),
     accessKeyId: setting(flags.s3AccessKeyId, 'ACCESS_KEY_ID'),
-    secretAccessKey: file === undefined ? undefined : secretIn(file),
+    secretAccessKey: file === undefined ? undefined : tokenIn(file, '--s3-secret-access-key-file'),
   });
   const s3 = withVariables(Object.fromEntries(given.filter(([, value]) => value !== undefined)), env);
   const problems = s3Violations(s3).map(({ option, problem }) => `${FLAGS[option]} ${problem}`);
   if (problems.length > 0) throw usageError(problems.join('\n'));
   return s3;
-};
-
-const secretIn = (file: string): string => {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch (cause) {
-    throw unreadable('--s3-secret-access-key-file', cause);
-  }
 };

@@ -41,7 +41,7 @@ test.each([`${SECRET}\n`, `\uFEFF${SECRET}\r\n`, `${SECRET} ä\n`, `${SECRET} �
     expect(await live.run(['status', '--token-file', saved(adminToken)])).toMatchObject({ code: 0 });
     expect((await live.run(['status', '--token-file', saved(`x${adminToken}`)])).code).not.toBe(0);
     const twoLines = await live.run(['status', '--token-file', saved(`a\n${adminToken}`)]);
-    expect(twoLines).toMatchObject({ code: 2, err: expect.stringContaining('one line of UTF-8 text') });
+    expect(twoLines).toMatchObject({ code: 2, err: expect.stringContaining('one line of text') });
   },
 );
 
@@ -49,7 +49,17 @@ test('a token file with invalid bytes is refused by its name', async () => {
   await start({});
   const path = saved(Buffer.from(`${SECRET} ä`, 'latin1'));
   const ran = await live.run(['status', '--token-file', path]);
-  expect(ran).toMatchObject({ code: 2, err: expect.stringContaining(`${path}: a token must be`) });
+  expect(ran).toMatchObject({ code: 2, err: expect.stringContaining(`${path}: the file must hold one line`) });
+});
+
+test('a secret or token in UTF-16 is refused with the cause', async () => {
+  await start({});
+  const path = saved(Buffer.from(`\uFEFF${SECRET}\r\n`, 'utf16le'));
+  for (const flag of ['--secret-file', '--token-file'])
+    expect(await live.run(['status', flag, path])).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(`${path}: the file is in UTF-16: save it as UTF-8`),
+    });
 });
 
 test('a token of white space lets nobody in', async () => {

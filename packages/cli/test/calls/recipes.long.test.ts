@@ -42,7 +42,7 @@ test.each([
   [['map', 'delete', '--prefix'], 'missing required argument'],
   [['map', 'delete', '--prefix', 'a', '--if-version', 1], 'cannot be used with'],
   [['map', 'list', '--key', 'a'], 'also needs --groups'],
-  [['map', 'list', '--token-file', '/nonexistent/token'], 'ENOENT'],
+  [['map', 'list', '--token-file', '/nonexistent/token'], 'token file: the file does not exist'],
   [['queue', 'retry', 'q'], 'either the id of a job, or --all'],
   [['queue', 'add', 'q', '1', '--priority', 101], 'from -100 to 100'],
   [['queue', 'purge', 'q', '--status', 'taken'], 'Allowed choices'],

@@ -5,7 +5,7 @@ import type { Document, LineCounter, YAMLMap } from 'yaml';
 import { yaml } from '#yaml';
 import { attempt, CONFIG, settingRows, type Complain, type Entry, type Written } from './settings.ts';
 import { Unreadable } from './unreadable.ts';
-import { readText } from './small-files.ts';
+import { readText } from './text-file.ts';
 import { whyUnknown } from './unknown.ts';
 
 /** The deepest value is a list of sections. */

@@ -1,7 +1,7 @@
 /** Reads the private keys in a file of `age-keygen`. No message quotes the file or its path, which may be a key. */
 
 import { isPrivateKey, looksPrivate } from '@gaios/backups/internal';
-import { readText } from './small-files.ts';
+import { readText } from './text-file.ts';
 import { Unreadable } from './unreadable.ts';
 
 /** @throws Unreadable */

@@ -261,6 +261,11 @@ describe('secrets', () => {
     });
   });
 
+  test('random bytes that begin like a byte order mark count as they are', () => {
+    const bytes = Uint8Array.from(Buffer.from('fffe41004200c3289fa0e2f0908d81aabbccddee', 'hex'));
+    expect([read({ args: ['--secret-file', saved('a', bytes)] }).secret].flat()).toEqual([bytes]);
+  });
+
   test.each([
     [`secret: ${SECRET}`, 'secrets must be given in a file: use secretFile'],
     [`adminToken: ${SECRET}`, 'use adminTokenFile'],
@@ -273,12 +278,15 @@ describe('secrets', () => {
     [SECRET, 'must consist of lines such as'],
     ['secretFile: short', 'secretFile: must have at least 16 bytes'],
     ['secretFile: [short, empty]', 'item 2: the file is empty'],
-    ['adminTokenFile: wide', 'in UTF-8'],
+    ['secretFile: wide', 'is in UTF-16: save it as UTF-8'],
+    ['secretFile: big-endian', 'is in UTF-16: save it as UTF-8'],
+    ['adminTokenFile: wide', 'is in UTF-16: save it as UTF-8'],
     ['adminTokenFile: lines', 'one line'],
   ])('no message shows one: %#', (contents, cause) => {
     saved('short', 'hunter2');
     saved('empty', '\n');
     saved('wide', Buffer.from(`\uFEFF${SECRET}\r\n`, 'utf16le'));
+    saved('big-endian', Buffer.from(SECRET, 'utf16le').swap16());
     saved('lines', `${SECRET}\n${SECRET}`);
     expect(refusal(ofFile(contents))).toContain(cause);
   });

@@ -1,8 +1,7 @@
-/** Reads the files of a configuration: its text, and its secrets. No message quotes their contents. */
+/** Reads the files of secrets and tokens, for both a server and the `gaios` command. No message quotes their contents. */
 
+import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
-import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
-import { secretOf } from './secret.ts';
 import { Unreadable } from './unreadable.ts';
 
 const FILE_BYTES_MAX = 64 * 1024;
@@ -13,8 +12,8 @@ const CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'is not readable by this user',
 };
 
-/** Does not ask for the size first, since the file may be a pipe or a device. */
-const readSmall = (path: string): Buffer => {
+/** Does not ask for the size first, since the file may be a pipe or a device. @throws Unreadable */
+export const readSmall = (path: string): Buffer => {
   const bytes = Buffer.alloc(FILE_BYTES_MAX + 1);
   let length = 0;
   try {
@@ -33,22 +32,22 @@ const readSmall = (path: string): Buffer => {
   return bytes.subarray(0, length);
 };
 
-/** UTF-8, or what the byte order mark says. The result has line feeds only. @throws Unreadable */
-export const readText = (path: string): string => {
-  const bytes = readSmall(path);
-  const decoder = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true });
-  try {
-    return decoder.decode(bytes).replaceAll(/\r+\n|\r/g, '\n');
-  } catch {
-    throw new Unreadable(`the file is not valid ${decoder.encoding}: save it as UTF-8`);
-  }
-};
+/** The bytes of ASCII text in UTF-16, as Windows PowerShell saves it. Random bytes may begin with a byte order mark, too. */
+const UTF_16 = /^(\xFF\xFE)?([\t\n\r -~]\0){2,}$|^(\xFE\xFF)?(\0[\t\n\r -~]){2,}$/;
 
-/** @throws Unreadable */
-export const readSecret = (path: string): string | Uint8Array => {
-  const secret = secretOf(readSmall(path));
-  if (secret.length === 0) throw new Unreadable('the file is empty');
-  return secret;
+/**
+ * Text counts without the white space around it, which editors add. Random bytes count as they are.
+ * @param bytesMin a text that is shorter counts with its white space, as in a node that was given the whole file
+ * @throws Unreadable
+ */
+export const readSecret = (path: string, bytesMin = 0): string | Uint8Array => {
+  const file = readSmall(path);
+  // To decode it would give another secret than that of a program which passes the file to its node.
+  if (UTF_16.test(file.toString('latin1'))) throw new Unreadable('the file is in UTF-16: save it as UTF-8');
+  if (!isUtf8(file)) return Uint8Array.from(file);
+  const text = file.toString().trim();
+  if (text === '') throw new Unreadable('the file is empty');
+  return Buffer.byteLength(text) < bytesMin ? file.toString() : text;
 };
 
 /** @throws Unreadable */
