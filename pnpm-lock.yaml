@@ -9,6 +9,9 @@ catalogs:
     '@exodus/bytes':
       specifier: ^1.16.0
       version: 1.16.0
+    '@scure/base':
+      specifier: ^2.4.0
+      version: 2.4.0
     age-encryption:
       specifier: ^0.3.1
       version: 0.3.1
@@ -69,6 +72,9 @@ importers:
       '@exodus/bytes':
         specifier: ^1.16.0
         version: 1.16.0(@noble/hashes@2.5.1)
+      '@scure/base':
+        specifier: ^2.4.0
+        version: 2.4.0
       age-encryption:
         specifier: ^0.3.1
         version: 0.3.1
@@ -548,6 +554,9 @@ importers:
       '@gaios/threads':
         specifier: workspace:*
         version: link:../threads
+      '@scure/base':
+        specifier: 'catalog:'
+        version: 2.4.0
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1

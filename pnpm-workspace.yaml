@@ -43,6 +43,7 @@ peerDependencyRules:
 
 catalog:
   '@exodus/bytes': ^1.16.0
+  '@scure/base': ^2.4.0
   age-encryption: ^0.3.1
   aws4fetch: ^1.0.20
   # npm chooses by `engines`. Version 13 needs no compiler, but Node.js 22.

@@ -23,7 +23,10 @@ describe('an invalid command line ends with exit code 2', () => {
     [['status', '--admin', 'nowhere'], /must be host:port/],
     [['status', '--admin', '127.0.0.1:0'], /must be host:port/],
     [['status'], /no node was given/],
-    [['status', '--admin', 'a:1', '--secret-file', '/nonexistent/secret'], /secret file: the file does not exist/],
+    [
+      ['status', '--admin', 'a:1', '--secret-file', '/nonexistent/secret'],
+      /secret file: the file does not exist/,
+    ],
     [['status', '--admin', 'a:1', '--tls-ca', '/nonexistent/ca'], /--tls-ca: ENOENT/],
   ])('%j', async (args, text) => {
     const { code, out, err } = await gaios(args);

@@ -156,7 +156,8 @@ export class PeerPort {
   #connected(socket: Socket): void {
     const connections = this.#connections;
     connections.add(socket, this.#tls);
-    if (connections.count > this.#parts.tuning.connectionsMax && connections.evict()) this.#turnAway('too-many');
+    if (connections.count > this.#parts.tuning.connectionsMax && connections.evict())
+      this.#turnAway('too-many');
   }
 
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {

@@ -102,7 +102,11 @@ test.each(['hangs', 'fails'])('while the lookup %s, the last good address is dia
 (process.platform === 'linux' ? test : test.skip)(
   'the next address of a name gets its turn, when the first accepts connections and says nothing',
   async () => {
-    const two = await startNode({ identity: identity(2), secret, peers: [{ nodeId: 1, address: '127.0.0.1:1' }] });
+    const two = await startNode({
+      identity: identity(2),
+      secret,
+      peers: [{ nodeId: 1, address: '127.0.0.1:1' }],
+    });
     const port = Number(addressOf(two).address.split(':').at(-1));
     const frozen = createServer((socket) => socket.on('error', () => {}).resume());
     jest.mocked(dns.lookup).mockImplementationOnce((host, ...rest) => {
@@ -110,7 +114,12 @@ test.each(['hangs', 'fails'])('while the lookup %s, the last good address is dia
     });
     await once(frozen.listen(port, '127.0.0.2').unref(), 'listening');
     const peers = [{ nodeId: 2, address: `two.test:${port}` }];
-    const one = await startNode({ identity: identity(1), secret, peers, tuning: { handshakeTimeoutMs: 500 } });
+    const one = await startNode({
+      identity: identity(1),
+      secret,
+      peers,
+      tuning: { handshakeTimeoutMs: 500 },
+    });
     await eventually(() => {
       asked.shift()?.(null, [{ address: '127.0.0.2', family: 4 }, ...loopback]);
       return isUp(one, 2);

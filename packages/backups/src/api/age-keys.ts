@@ -1,28 +1,16 @@
 /**
- * The keys of age (https://age-encryption.org/v1) as text. Options are checked synchronously, before the library is
+ * The keys of age (https://age-encryption.org/v1) as text. Options are checked synchronously, before `age-encryption` is
  * loaded. No message shows a key, since a private one may be in the place of a public one.
  */
 
-const ALPHABET = 'qpzry9x8gf2tvdw0s3jn54khce6mua7l';
-const GENERATOR = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
+import { bech32 } from '@scure/base';
 
 /** The two kinds that `age-keygen` makes: X25519, and the post-quantum hybrid. */
 const PUBLIC = /^age(1[a-z\d]{58}|1pq1[a-z\d]{1952})$/;
 const PRIVATE = /^AGE-SECRET-KEY-(PQ-)?1[A-Z\d]{58}$/;
 
-/** The checksum of Bech32 (BIP 173), which finds a typing mistake. */
-const hasChecksum = (key: string): boolean => {
-  const [, prefix = '', data = ''] = /^(.*)1(.*)$/.exec(key.toLowerCase()) ?? [];
-  const codes = [...Buffer.from(prefix)];
-  const digits = Array.from(data, (each) => ALPHABET.indexOf(each));
-  let sum = 1;
-  for (const value of [...codes.map((each) => each >> 5), 0, ...codes.map((each) => each & 31), ...digits]) {
-    const top = sum >> 25;
-    sum = ((sum & 0x1ffffff) << 5) ^ value;
-    for (const [bit, each] of GENERATOR.entries()) if ((top >> bit) & 1) sum ^= each;
-  }
-  return sum === 1 && !digits.includes(-1);
-};
+/** The checksum finds a typing mistake. Unlike BIP 173, age sets no limit on the length. */
+const hasChecksum = (key: string): boolean => bech32.decodeUnsafe(key.toLowerCase(), false) !== undefined;
 
 export const isPrivateKey = (text: string): boolean => PRIVATE.test(text) && hasChecksum(text);
 

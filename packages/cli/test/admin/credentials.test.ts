@@ -49,7 +49,10 @@ test('a token file with invalid bytes is refused by its name', async () => {
   await start({});
   const path = saved(Buffer.from(`${SECRET} ä`, 'latin1'));
   const ran = await live.run(['status', '--token-file', path]);
-  expect(ran).toMatchObject({ code: 2, err: expect.stringContaining(`${path}: the file must hold one line`) });
+  expect(ran).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(`${path}: the file must hold one line`),
+  });
 });
 
 test('a secret or token in UTF-16 is refused with the cause', async () => {

@@ -20,7 +20,9 @@ export const movesToBalance = (
   const led = groups.filter(({ leader }) => leader !== 0);
   const leaders = assignLeaders(
     led.map(({ groupIdx, leader, master, members }) => {
-      const voters = members.flatMap(({ nodeId, role }) => (role !== 'learner' && up.has(nodeId) ? nodeId : []));
+      const voters = members.flatMap(({ nodeId, role }) =>
+        role !== 'learner' && up.has(nodeId) ? nodeId : [],
+      );
       const candidates = leader === self && master?.isMine === true ? voters : [leader];
       return { leader, candidates, priorityOf: (nodeId) => priorityOf(nodeId, groupIdx) };
     }),

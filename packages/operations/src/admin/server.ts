@@ -119,7 +119,9 @@ export class AdminServer {
     const admin = new AdminServer(options, ports);
     const { host, port } = parseAddress(address) ?? { host: '', port: 0 };
     // Workers of `node:cluster` would share the port, and take turns in answering for different nodes.
-    await admin.#listener.listen({ port, host, exclusive: true }).catch((cause: Error) => Promise.reject(fail(cause)));
+    await admin.#listener
+      .listen({ port, host, exclusive: true })
+      .catch((cause: Error) => Promise.reject(fail(cause)));
     // An idle port does not keep the process alive.
     admin.#listener.server.unref();
     return admin;

@@ -95,7 +95,11 @@ export const tlsOf = (tls: ClientsTls, clock: Pick<Clock, 'setTimer'>): TlsReloa
   }
 };
 
-export const makeListener = (options: ClientsOptions, tls: TlsReloader | undefined, sockets: Sockets): Listener => {
+export const makeListener = (
+  options: ClientsOptions,
+  tls: TlsReloader | undefined,
+  sockets: Sockets,
+): Listener => {
   const listener = new Listener({
     tls: tls?.current,
     // The handshake goes through without a certificate, so that the refusal can say what is missing.
@@ -112,5 +116,8 @@ export const makeListener = (options: ClientsOptions, tls: TlsReloader | undefin
 /** Rejects with TRANSPORT_ADDRESS. */
 export const listen = (listener: Listener, address: string): Promise<void> =>
   listener.listen(parseAddress(address) ?? { host: '', port: 0 }).catch((cause: Error) => {
-    throw new GaiosError('TRANSPORT_ADDRESS', `the client port: ${cause.message}`, { facts: { address }, cause });
+    throw new GaiosError('TRANSPORT_ADDRESS', `the client port: ${cause.message}`, {
+      facts: { address },
+      cause,
+    });
   });

@@ -104,7 +104,8 @@ export class Resolver {
       done: (error, addresses) => {
         host.lookup = undefined;
         if (!error) host.lastGood = addresses;
-        for (const waiter of lookup.waiters) waiter({ addresses: inTurn(host), ...(error && { problem: error }) });
+        for (const waiter of lookup.waiters)
+          waiter({ addresses: inTurn(host), ...(error && { problem: error }) });
       },
     });
     return (host.lookup = lookup);
