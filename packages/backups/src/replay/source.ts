@@ -22,6 +22,8 @@ export interface LogSource {
   kindOf(log: GroupLog): Promise<string>;
   /** How far running nodes say that they have executed a group. */
   executedUpTo?(groupIdx: number): number;
+  /** The instance that no running node can execute, if a group is stalled on all of them. */
+  stalledAt?(groupIdx: number): number | undefined;
   /** The groups that the cluster has, and this source lacks. */
   lacking(): Promise<number[]>;
   /** A new temporary folder. It is removed in the end. */

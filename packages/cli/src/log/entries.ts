@@ -14,10 +14,11 @@ import type { GroupLog } from '@gaios/backups/restore/internal';
 
 /**
  * - `executed`, `skipped`: whether the user's machine gets it.
+ * - `stalled`: the machine is to get it, but the group is stalled at this instance or an earlier one.
  * - `chosen`: it is for no user's machine, or no checkpoint is old enough to tell.
  * - `accepted`: this disk does not know whether it was chosen.
  */
-export type Status = 'executed' | 'skipped' | 'chosen' | 'accepted';
+export type Status = 'executed' | 'skipped' | 'stalled' | 'chosen' | 'accepted';
 
 export interface Entry {
   readonly instanceId: number;
@@ -27,7 +28,7 @@ export interface Entry {
   readonly proposal?: Omit<Proposal, 'smId' | 'payload'> & UnwrappedValue & { readonly batchIndex: number };
 }
 
-export async function* entriesOf(log: GroupLog, from: number, to: number): AsyncGenerator<Entry> {
+export async function* entriesOf(log: GroupLog, from: number, to: number, stalledAt = Infinity): AsyncGenerator<Entry> {
   const { minChosen, chosenUpTo } = log.meta;
   const state = new OfflineState(log.groupIdx, log.life);
   const base = await log.restore(state, from - 1);
@@ -44,7 +45,8 @@ export async function* entriesOf(log: GroupLog, from: number, to: number): Async
     nowMs = operations === undefined ? agreedTime(nowMs, timeMs) : state.nowMs;
     if (instanceId < from) continue;
     const executed = operations && new Set(operations.map(({ batchIndex }) => batchIndex));
-    yield* entriesIn(record, proposals, { nowMs, status: isChosen ? 'chosen' : 'accepted' }, executed);
+    for (const entry of entriesIn(record, proposals, { nowMs, status: isChosen ? 'chosen' : 'accepted' }, executed))
+      yield entry.status === 'executed' && instanceId >= stalledAt ? { ...entry, status: 'stalled' } : entry;
   }
 }
 

@@ -42,6 +42,12 @@ export const withNodes = async <T>(
 ): Promise<T> => {
   const cluster = await askCluster(clients);
   const replicas = bestReplicas(cluster);
+  const executedUpTo = (groupIdx: number): number =>
+    Math.max(
+      ...cluster.nodes.map(
+        ({ status }) => status.groups.find((each) => each.groupIdx === groupIdx)?.executedUpTo ?? 0,
+      ),
+    );
   return withScratch((usual) => {
     const scratch = place ?? usual;
     const root = join(scratch(), 'group');
@@ -59,12 +65,9 @@ export const withNodes = async <T>(
       scratch,
       open: (groupIdx) => (groupIdx === 0 ? (ofGroup0 ??= copy(0, `${root}-0`)) : copy(groupIdx, root)),
       kindOf: ({ groupIdx }) => Promise.resolve(replicas.get(groupIdx)?.group.kind ?? ''),
-      executedUpTo: (groupIdx) =>
-        Math.max(
-          ...cluster.nodes.map(
-            ({ status }) => status.groups.find((each) => each.groupIdx === groupIdx)?.executedUpTo ?? 0,
-          ),
-        ),
+      executedUpTo,
+      stalledAt: (groupIdx) =>
+        replicas.get(groupIdx)?.group.state === 'stalled' ? executedUpTo(groupIdx) + 1 : undefined,
       lacking: () =>
         Promise.resolve(
           cluster.groupIdxs.filter(

@@ -3,10 +3,11 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { chainChecksum, encodeBatch, wrapValue, type Batch, type Proposal } from 'gaios';
+import { chainChecksum, encodeBatch, StateMachine, wrapValue, type Batch, type Node, type Proposal } from 'gaios';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { gaios } from '@gaios/test-harness/command';
 import { CALL, logJson, moduleOf, newFolder, withNode, write } from '@gaios/test-harness/log-folders';
+import { until } from '@gaios/test-harness/sockets';
 
 const SLOW_MS = 60_000;
 const TEXTS = ['first', 'second\n\u001b[2J', 'third value'];
@@ -233,4 +234,26 @@ test.each([
     out: '',
     err: expect.stringMatching(message),
   });
+});
+
+test('running nodes that are stalled do not call the operations from the stall on executed', async () => {
+  class Picky extends StateMachine {
+    smId = 1;
+    execute(value: Uint8Array) {
+      if (Buffer.from(value).toString() === 'bad') throw new Error('cannot');
+    }
+  }
+  const secretFile = join(newFolder(), 'secret');
+  const secret = 'the secret of the nodes';
+  writeFileSync(secretFile, secret);
+  const dump = async (node: Node) => {
+    await write(node, ['good']);
+    for (const text of ['bad', 'later']) node.propose(0, Buffer.from(text), 1, CALL).catch(() => {});
+    await until('the stall', () => node.status().groups[0].state === 'stalled');
+    return logJson('dump', '--admin', node.adminAddress, '--secret-file', secretFile);
+  };
+  const options = { secret, adminAddress: '127.0.0.1:0', stateMachines: () => [new Picky()] };
+  const { lines } = await withNode(newFolder(), dump, options);
+  const statuses = lines.filter(({ smId }) => smId === 1).map(({ status }) => status);
+  expect(statuses).toEqual(['executed', 'stalled', 'stalled']);
 });

@@ -94,7 +94,7 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
   const dumpLog = async (log: GroupLog, source?: LogSource): Promise<void> => {
     const made = module && source && (await makeMachines(source, log, module));
     try {
-      await dumpEntries(log, made?.machines, flags, io);
+      await dumpEntries(log, { machines: made?.machines, stalledAt: source?.stalledAt?.(group) }, flags, io);
     } finally {
       await made?.close();
     }
@@ -114,7 +114,7 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
 
 const dumpEntries = async (
   log: GroupLog,
-  machines: SMFac | undefined,
+  { machines, stalledAt }: { readonly machines: SMFac | undefined; readonly stalledAt: number | undefined },
   flags: DumpFlags,
   io: CliIo,
 ): Promise<void> => {
@@ -124,7 +124,7 @@ const dumpEntries = async (
   const line = lineWith(Math.max('instance'.length, String(chosenUpTo).length + 4));
   let count = 0;
   let firstMs: number | undefined;
-  for await (const entry of entriesOf(log, from, to)) {
+  for await (const entry of entriesOf(log, from, to, stalledAt)) {
     firstMs ??= entry.nowMs;
     if (entry.nowMs < since) continue;
     if (entry.nowMs > until) break;
