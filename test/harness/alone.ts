@@ -34,6 +34,7 @@ export const runAlone = async (more: Partial<NodeOptions> = {}): Promise<Node> =
   const node = await Node.run({
     ...options,
     ...more,
+    ports: { trustsBootstrap: true, ...more.ports },
     ...(more.clients && { clients: opened(more.clients) }),
   });
   closesLater(() => node.close());

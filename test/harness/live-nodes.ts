@@ -139,7 +139,7 @@ export class LiveNodes {
       ...(this.#options.secret === false ? {} : { secret: SECRET }),
       adminAddress: '127.0.0.1:0',
       // A single node may grow without a restart.
-      ...(nodes?.length === 1 && { bootstrap: true }),
+      ...(nodes?.length === 1 && { bootstrap: true, ports: { trustsBootstrap: true } }),
       ...this.#options.options?.(id),
     });
     this.#nodes.set(id, node);

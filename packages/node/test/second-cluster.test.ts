@@ -57,6 +57,18 @@ test('a single node grows only once it would not bootstrap again, and then rejoi
   expect(await add()).toBe(2);
 });
 
+test('`bootstrap: true` is as careful as the default', async () => {
+  await start({ voters: 1 });
+  const spelledOut = { bootstrap: true, ports: { trustsBootstrap: undefined } };
+  await restart(1, spelledOut);
+  await cluster.addNode(2);
+  await expect(grow()).rejects.toMatchObject(outgrown);
+  await cluster.complete(cluster.node(1).checkpoint(0));
+  loseLog(1);
+  await restart(1, spelledOut);
+  expect([gidOf(1), noticesOf(1)]).toEqual([0, expect.stringContaining('the checkpoints of a cluster')]);
+});
+
 test('a single node of a TestCluster grows without a restart, and bootstraps no second cluster', async () => {
   await start({ voters: 1 });
   await cluster.addNode(2);

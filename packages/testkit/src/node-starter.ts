@@ -93,6 +93,7 @@ export class NodeStarter {
         clock: life.clock,
         random: this.#cluster.random.fork(),
         files: life.files,
+        trustsBootstrap: true,
         clients: this.#listenerOf(life),
         releasedMachine: (groupIdx, _smId, make, nth) => {
           const machine = inFolder(make, join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`));

@@ -25,8 +25,8 @@ type ByGroup = 'masterPriority' | 'useMaster' | 'balanceMasters';
 export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, ByGroup> {
   readonly discover: Discover | undefined;
   readonly placement: EngineOptions['placement'];
-  /** The user has set `bootstrap`, and so decides for each start whether the node may bootstrap a cluster. */
-  readonly isBootstrapGiven: boolean;
+  /** A test decides for each start whether the node may bootstrap a cluster (`ports.trustsBootstrap`). */
+  readonly isBootstrapTrusted: boolean;
   /** With `discover`, this is 0 and `nodes` is empty until the node has found its cluster. */
   readonly nodeId: number;
   readonly nodes: readonly (NodeAddress & { readonly role: 'voter' | 'learner' })[];
@@ -89,7 +89,7 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     ...withDefaults(engineRows, options),
     discover: options.discover,
     placement: options.placement,
-    isBootstrapGiven: options.bootstrap !== undefined,
+    isBootstrapTrusted: options.bootstrap === true && options.ports?.trustsBootstrap === true,
     // With a single group there is nothing to spread. Groups that are created later make it several.
     balanceMasters: (groupIdx) => options.balanceMasters ?? (groupIdx > 0 || (options.groupCount ?? 1) > 1),
     nodeId: options.nodeId ?? 0,

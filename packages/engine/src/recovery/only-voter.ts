@@ -7,7 +7,7 @@ import { GaiosError } from '@gaios/sm-base';
 import type { CheckedOptions } from '../api/options.ts';
 import type { NodeAddress } from '../api/types.ts';
 
-type Options = Pick<CheckedOptions, 'nodeId' | 'nodes' | 'bootstrap' | 'isBootstrapGiven' | 'discover'>;
+type Options = Pick<CheckedOptions, 'nodeId' | 'nodes' | 'bootstrap' | 'isBootstrapTrusted' | 'discover'>;
 
 /** Whether the node needs no other node to bootstrap a cluster. */
 export const bootstrapsAlone = ({ nodeId, nodes, bootstrap, discover }: Options): boolean =>
@@ -26,7 +26,7 @@ export const checkGrowth = (
   members: readonly NodeAddress[],
   then: string,
 ): void => {
-  if (options.isBootstrapGiven || !bootstrapsAlone(options)) return;
+  if (options.isBootstrapTrusted || !bootstrapsAlone(options)) return;
   const { nodeId, nodes } = options;
   const isInOptions = (member: NodeAddress): boolean =>
     nodes.some((node) => node.nodeId === member.nodeId && (groupIdx > 0 || node.role === member.role));

@@ -140,6 +140,7 @@ test('an address that the transport would refuse to dial does not get into the l
     dataDir: join(directory, '1'),
     synchronous: 'off',
     bootstrap: true,
+    ports: { trustsBootstrap: true },
   });
   running.set(1, { node, machine: new Counter() });
   await until('the group runs', () => node.status().groups[0]?.state === 'running');

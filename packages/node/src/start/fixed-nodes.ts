@@ -53,8 +53,9 @@ export class FixedStart {
     stored: ReadonlyMap<number, StoredReplica>,
     hasCheckpoints: boolean,
   ): Promise<string | undefined> {
-    const { isBootstrapGiven, nodes } = this.#options;
-    if (isBootstrapGiven || [...stored.values()].some((replica) => endOf(replica) > 0)) return undefined;
+    const { bootstrap, isBootstrapTrusted, nodes } = this.#options;
+    if (!bootstrap || isBootstrapTrusted) return undefined;
+    if ([...stored.values()].some((replica) => endOf(replica) > 0)) return undefined;
     if (hasCheckpoints) return BESIDE_CHECKPOINTS;
     // Any other voter would refuse the bootstrap, but a learner has no say in it.
     if (!bootstrapsAlone(this.#options) || nodes.length === 1) return undefined;
