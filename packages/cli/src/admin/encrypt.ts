@@ -11,17 +11,18 @@ interface Target {
   readonly signal?: AbortSignal | undefined;
 }
 
-export const OTHER_SECRET = Symbol('the node has another secret');
+/** Why a port does not speak TLS with the secret. */
+export type Refusal = NonNullable<ReturnType<typeof mismatchOf>>;
 
 /**
- * Tries the secrets in turn. Resolves with undefined if the request is left to plain HTTP: the node has no secret, or runs
- * Gaios 0.11.0. So is a request with a wrong secret on loopback, where reading needs none. Rejects with the socket's error.
+ * Tries the secrets in turn. Resolves with undefined if a port on loopback takes none of them: reading needs no secret
+ * there, so the request is left to plain HTTP. Rejects with the socket's error.
  */
 export const encrypted = async (
   { host, port, timeout, signal }: Target,
   secrets: readonly Uint8Array[],
-): Promise<TLSSocket | undefined | typeof OTHER_SECRET> => {
-  let isRefused = false;
+): Promise<TLSSocket | Refusal | undefined> => {
+  let refusal: Refusal | undefined;
   for (const secret of secrets) {
     const socket = connect({ host, port, ...clientPsk(pskOf(secret, 'admin')) });
     let isLocal = false;
@@ -35,8 +36,8 @@ export const encrypted = async (
       socket.destroy();
       const mismatch = mismatchOf(error as Error, socket);
       if (mismatch === undefined) throw error;
-      isRefused = mismatch === 'no key' && !isLocal;
+      if (!isLocal) refusal = mismatch;
     }
   }
-  return isRefused ? OTHER_SECRET : undefined;
+  return refusal;
 };

@@ -17,6 +17,7 @@ import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
 export const ADMIN_VARIABLE = 'GAIOS_ADMIN';
 export const SECRET_FILE_VARIABLE = 'GAIOS_SECRET_FILE';
 export const TOKEN_FILE_VARIABLE = 'GAIOS_ADMIN_TOKEN_FILE';
+const PLAIN_HTTP_VARIABLE = 'GAIOS_ALLOW_PLAIN_HTTP';
 
 export interface AdminFlags {
   readonly admin?: readonly string[];
@@ -26,6 +27,7 @@ export interface AdminFlags {
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly tlsServerName?: string;
+  readonly allowPlainHttp?: true;
   readonly json?: true;
 }
 
@@ -55,6 +57,10 @@ export const withAdmin = (command: Command): Command =>
     .option(
       '--tls-server-name <host>',
       "DNS name in the node's certificate, if it differs from the host in --admin",
+    )
+    .option(
+      '--allow-plain-http',
+      `talk unencrypted to a node that cannot encrypt with the secret (or ${PLAIN_HTTP_VARIABLE}=true)`,
     );
 
 /** Adds the options of `withAdmin`, `--json` and examples. */
@@ -115,6 +121,7 @@ const credentialsOf = (flags: AdminFlags, io: CliIo): Credentials => {
     ...tlsOf(flags.tlsCa === undefined ? { ...tlsOfServer(io), ...flags } : flags),
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(tokenFile === '' ? {} : { token: tokenIn(tokenFile) }),
+    allowsPlainHttp: flags.allowPlainHttp ?? io.env[PLAIN_HTTP_VARIABLE] === 'true',
   };
 };
 
