@@ -200,7 +200,9 @@ needs('helm')('the admin token is used only where it is encrypted', () => {
       JSON.stringify(find(manifests, kind)).includes('admin-token'),
     );
   };
-  expect(usesToken('')).toEqual([false, false]);
+  expect(() => usesToken('')).toThrow('podMonitor needs a way to read the metrics');
+  expect(JSON.stringify(render())).not.toMatch(/ADMIN_TOKEN|adminPublicMetrics/);
+  expect(usesToken(',config.adminPublicMetrics=true')).toEqual([false, false]);
   expect(usesToken(',tls.existingSecret=tls')).toEqual([true, true]);
   expect(usesToken(',config.encryptedNetwork=true')).toEqual([true, true]);
 });

@@ -149,6 +149,7 @@ serviceAccount:
   automountToken: false
 
 # These two need the Prometheus Operator. Give them the labels by which your Prometheus selects them.
+# The PodMonitor also needs tls.existingSecret, config.encryptedNetwork or config.adminPublicMetrics.
 podMonitor:
   enabled: false
   labels: {}

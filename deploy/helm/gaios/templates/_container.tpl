@@ -54,7 +54,7 @@ env:
     value: "{{ .Values.listenHost }}:{{ .Values.ports.peer }}"
   - name: GAIOS_ADMIN_ADDRESS
     value: "{{ .Values.listenHost }}:{{ .Values.ports.admin }}"
-  {{- /* Otherwise the token would be sent in plain text. Without it, the network can read only probes and metrics. */}}
+  {{- /* Otherwise the token would be sent in plain text. Without it, the network can read only the probes. */}}
   {{- if or .Values.tls.existingSecret .Values.config.encryptedNetwork }}
   - name: GAIOS_ADMIN_TOKEN_FILE
     value: /etc/gaios/secrets/admin-token

@@ -2,6 +2,9 @@
 {{- $name := include "gaios.name" . }}
 {{- $job := printf "%s/%s" .Release.Namespace $name }}
 {{- if (.Values.podMonitor).enabled }}
+{{- if not (or .Values.tls.existingSecret .Values.config.encryptedNetwork .Values.config.adminPublicMetrics) }}
+{{- fail "podMonitor needs a way to read the metrics: set tls.existingSecret, or config.encryptedNetwork=true if a service mesh encrypts the traffic, or config.adminPublicMetrics=true to let every pod read them" }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

@@ -31,9 +31,33 @@ const program = (options: object): string => `
   console.log(JSON.stringify(answers));
   await node.close();`;
 
-const answersOf = async (options: object): Promise<unknown> => {
+/** Runs `gaios status` against a port that speaks only plain HTTP, and reports the credentials that arrive there. */
+const plainProgram = `
+  import { execFile } from 'node:child_process';
+  import { writeFileSync } from 'node:fs';
+  import { createServer } from 'node:http';
+  let seen;
+  const server = createServer((request, response) => {
+    seen.add(request.headers.authorization);
+    response.end('{}');
+  }).listen(7200);
+  writeFileSync('secret', '${secret}');
+  writeFileSync('token', '${adminToken}');
+  const status = (flags, env) => new Promise((resolve) => {
+    seen = new Set();
+    const args = ['status', '--admin', '192.0.2.1:7200', '--secret-file', 'secret', '--token-file', 'token', ...flags];
+    execFile(process.execPath, [new URL(${built('../../dist/main.js')}).pathname, ...args], { env }, (_, out, err) =>
+      resolve({ seen: [...seen], said: out + err }));
+  });
+  const variable = { GAIOS_ALLOW_PLAIN_HTTP: 'true' };
+  console.log(JSON.stringify([await status([], {}), await status(['--allow-plain-http'], {}), await status([], variable)]));
+  server.close();`;
+
+const answersOf = (options: object): Promise<unknown> => outputOf(program(options));
+
+const outputOf = async (source: string): Promise<unknown> => {
   const folder = mkdtempSync(join(directory, 'node-'));
-  writeFileSync(join(folder, 'main.mjs'), program(options));
+  writeFileSync(join(folder, 'main.mjs'), source);
   const script = 'ip link set lo up && ip address add 192.0.2.1/32 dev lo && exec "$0" main.mjs';
   const command = ['--map-root-user', '--net', 'sh', '-c', script, process.execPath];
   return JSON.parse((await promisify(execFile)('unshare', command, { cwd: folder })).stdout);
@@ -42,15 +66,28 @@ const answersOf = async (options: object): Promise<unknown> => {
 const probes = { '/live': 200, '/ready': 200 };
 const command = { secret: 'running', other: '192.0.2.1:7200 has a different secret. Check --secret-file' };
 
-needs('namespaces', 'ip')('with a secret, plain HTTP gets only the probes and the metrics', async () => {
-  const refused = { '/status': 403, '/console': 403, '/challenge': 403, token: 403 };
+needs('namespaces', 'ip')('with a secret, plain HTTP gets only the probes', async () => {
+  const refused = { '/metrics': 403, '/status': 403, '/console': 403, '/challenge': 403, token: 403 };
   expect(await answersOf({ secret })).toEqual({
     ...probes,
     ...command,
     ...refused,
-    '/metrics': 200,
     tunnel: 200,
   });
+});
+
+needs('namespaces', 'ip')('adminPublicMetrics opens the metrics, and nothing else', async () => {
+  const answers = await answersOf({ secret, adminPublicMetrics: true });
+  expect(answers).toMatchObject({ '/metrics': 200, '/status': 403, '/console': 403, '/challenge': 403 });
+});
+
+needs('namespaces', 'ip')('the command sends a port without TLS nothing, unless it is allowed to', async () => {
+  const allowed = { seen: [`Bearer ${adminToken}`] };
+  expect(await outputOf(plainProgram)).toMatchObject([
+    { seen: [], said: expect.stringContaining('add --allow-plain-http') },
+    allowed,
+    allowed,
+  ]);
 });
 
 needs('namespaces', 'ip')('with encryptedNetwork, the token reads in plain HTTP', async () => {
@@ -70,7 +107,7 @@ needs('namespaces', 'ip')('with encryptedNetwork, the token reads in plain HTTP'
 });
 
 needs('namespaces', 'ip')('encryptedNetwork does not open a port that has no token', async () => {
-  expect(await answersOf({ secret, encryptedNetwork: true })).toMatchObject({ '/status': 401, token: 401 });
+  expect(await answersOf({ secret, encryptedNetwork: true })).toMatchObject({ '/metrics': 401, '/status': 401, token: 401 });
 });
 
 needs('namespaces', 'ip')(

@@ -50,6 +50,8 @@ export interface AdminOptions {
   readonly tls?: TlsSource | undefined;
   /** Whether the port shows values without a proof. */
   readonly showsValues?: boolean | undefined;
+  /** The option `adminPublicMetrics`. */
+  readonly publicMetrics?: boolean | undefined;
 }
 
 export interface AdminPorts extends AdminInternals {
@@ -81,13 +83,13 @@ export class AdminServer {
   readonly #needs: ReturnType<typeof needsOf>;
 
   private constructor(options: AdminOptions, ports: EarlyPorts) {
-    const { token, secret, tls, encryptedNetwork } = options;
+    const { token, secret, tls, encryptedNetwork, publicMetrics } = options;
     this.#needs = needsOf(options);
     this.#clock = ports.clock;
     this.#whyWaiting = ports.whyWaiting ?? (() => undefined);
     const nodesOnRecord = (): readonly PeerAddress[] => this.#node?.ports.nodesOnRecord?.() ?? [];
     this.#access = new AccessControl(
-      { token, secret, tls: tls !== undefined, encryptedNetwork, ownName: hostname(), nodesOnRecord },
+      { token, secret, tls: tls !== undefined, encryptedNetwork, publicMetrics, ownName: hostname(), nodesOnRecord },
       ports.clock,
       ports.random,
     );
@@ -264,6 +266,7 @@ export const openAdmin = async (
     adminAddress: address,
     adminToken: token,
     adminShowsValues: showsValues,
+    adminPublicMetrics: publicMetrics,
     secret,
     encryptedNetwork,
   }: NodeOptions,
@@ -272,7 +275,7 @@ export const openAdmin = async (
 ): Promise<AdminServer | undefined> =>
   address === undefined
     ? undefined
-    : AdminServer.listen({ address, token, secret, tls, showsValues, encryptedNetwork }, ports);
+    : AdminServer.listen({ address, token, secret, tls, showsValues, publicMetrics, encryptedNetwork }, ports);
 
 const goneSignal = (response: ServerResponse): AbortSignal => {
   const gone = new AbortController();

@@ -63,5 +63,5 @@ const whyNotOffLoopback = (options: NodeOptions): string | undefined => {
       : undefined;
   }
   if (tls !== undefined || encryptedNetwork === true) return undefined;
-  return 'is not on loopback, so adminToken would cross the network in plain text. Use secret in place of the token: the gaios command then encrypts, and /metrics needs no token. Or set tls, or encryptedNetwork if something else encrypts the traffic';
+  return 'is not on loopback, so adminToken would cross the network in plain text. Use secret in place of the token: the gaios command then encrypts. Or set tls, or encryptedNetwork if something else encrypts the traffic';
 };

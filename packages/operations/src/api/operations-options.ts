@@ -35,6 +35,11 @@ class OperationsRows {
     false,
     'show states, values, dead letters and stack traces to all readers of the admin port',
   );
+  /**
+   * Whether everybody who reaches the admin port may read `/metrics`, also in plain HTTP. They then learn the names of
+   * your commands, and how often each is called. It has no effect with `adminToken`. Default false: only on loopback.
+   */
+  adminPublicMetrics = booleanRow(false, 'let everybody who reaches the admin port read the metrics');
 }
 
 export const operationsRows = new OperationsRows();

@@ -1,8 +1,8 @@
 /**
  * Decides who may send which requests to the admin port (docs/security.md, "The admin port").
  *
- * - Plain text from the network: only the probes, and the metrics if they need no token. They carry no token and no value.
- * - `GET` requests: without `adminToken`, everybody who connects to a loopback address, and any scraper of the metrics.
+ * - Plain text from the network: only the probes, and the metrics if they are public.
+ * - `GET` requests: without `adminToken`, everybody who connects to a loopback address, and for public metrics, everybody.
  *   Otherwise the sender needs the token, or a proof as for `POST`. A request that a web site may have sent (hosts.ts)
  *   needs one of them, too.
  * - `POST` requests: only senders that prove that they belong to the cluster. This holds on loopback, too, since not
@@ -30,6 +30,8 @@ export interface AccessOptions {
   readonly tls: boolean;
   /** Whether something else encrypts the network. */
   readonly encryptedNetwork?: boolean | undefined;
+  /** Whether everybody may read the metrics, if there is no token. */
+  readonly publicMetrics?: boolean | undefined;
   /** The host name of this machine. */
   readonly ownName: string;
   /** The addresses by whose hosts a certificate may name a node. */
@@ -51,6 +53,10 @@ export const PROBES: ReadonlySet<string> = new Set(['/live', '/ready']);
 
 const PLAIN_TEXT =
   'this port answers plain HTTP only on loopback. Use the gaios command of the same version with --secret-file. For the console, use a tunnel to localhost, or the option tls. If something else encrypts the network, set the option encryptedNetwork';
+
+/** The metrics have no values, but they name each command, and say how often it is called. */
+const PRIVATE_METRICS =
+  'off loopback, the metrics need the option adminToken, with tls or encryptedNetwork. To let everybody who reaches this port read them, set adminPublicMetrics in place of the token';
 
 /** By the node's own end, since a proxy on this computer may forward from loopback to the address on the network. */
 const isOverLoopback = ({ socket }: IncomingMessage): boolean => isLoopbackIp(socket.localAddress ?? '');
@@ -75,8 +81,8 @@ export class AccessControl {
   /** Comes before all other checks. Returns undefined if the connection is safe enough for that path. */
   refusesPlainText(request: IncomingMessage, path: string): Answer | undefined {
     if (request.socket instanceof TLSSocket || this.#options.encryptedNetwork === true) return undefined;
-    const isHarmless = PROBES.has(path) || (path === '/metrics' && this.#token === undefined);
-    return isHarmless || isOverLoopback(request) ? undefined : failure(403, PLAIN_TEXT);
+    if (PROBES.has(path) || this.#isPublic(path) || isOverLoopback(request)) return undefined;
+    return failure(403, path === '/metrics' ? PRIVATE_METRICS : PLAIN_TEXT);
   }
 
   /** Returns undefined if the request is allowed. */
@@ -106,11 +112,16 @@ export class AccessControl {
     return verdict === 'proved' ? undefined : failure(401, REFUSALS[verdict]);
   }
 
+  #isPublic(path: string | undefined): boolean {
+    return path === '/metrics' && this.#options.publicMetrics === true && this.#token === undefined;
+  }
+
   #refusesWithoutToken(request: IncomingMessage): Answer | undefined {
     if (provedPsk(request.socket) !== undefined) return undefined;
-    if (isOverLoopback(request) || request.url?.split('?')[0] === '/metrics')
-      return this.#refusesHost(request);
+    const path = request.url?.split('?')[0];
+    if (isOverLoopback(request) || this.#isPublic(path)) return this.#refusesHost(request);
     if (this.#hasCertificate(request) || this.#verdict(request, NO_BYTES) === 'proved') return undefined;
+    if (path === '/metrics') return failure(401, PRIVATE_METRICS);
     return failure(
       401,
       'off loopback, this request needs the secret of the nodes, since this node has no adminToken',
