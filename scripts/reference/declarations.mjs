@@ -6,7 +6,10 @@ import { declarationFiles } from '../workspace.mjs';
 
 /** Options and events are declared by package, but listed by subject. These follow the one that is their key. */
 const FOLLOWERS = new Map([
-  ['listenAddress', ['adminAddress', 'adminToken', 'clients', 'backups', 'adminShowsValues', 'adminPublicMetrics']],
+  [
+    'listenAddress',
+    ['adminAddress', 'adminToken', 'clients', 'backups', 'adminShowsValues', 'adminPublicMetrics'],
+  ],
   ['balanceMasters', ['holdUpgrades', 'development']],
   ['metrics', ['ports']],
   ['paused', ['handlerFailed']],

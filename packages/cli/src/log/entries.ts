@@ -28,7 +28,12 @@ export interface Entry {
   readonly proposal?: Omit<Proposal, 'smId' | 'payload'> & UnwrappedValue & { readonly batchIndex: number };
 }
 
-export async function* entriesOf(log: GroupLog, from: number, to: number, stalledAt = Infinity): AsyncGenerator<Entry> {
+export async function* entriesOf(
+  log: GroupLog,
+  from: number,
+  to: number,
+  stalledAt = Infinity,
+): AsyncGenerator<Entry> {
   const { minChosen, chosenUpTo } = log.meta;
   const state = new OfflineState(log.groupIdx, log.life);
   const base = await log.restore(state, from - 1);
@@ -45,7 +50,12 @@ export async function* entriesOf(log: GroupLog, from: number, to: number, stalle
     nowMs = operations === undefined ? agreedTime(nowMs, timeMs) : state.nowMs;
     if (instanceId < from) continue;
     const executed = operations && new Set(operations.map(({ batchIndex }) => batchIndex));
-    for (const entry of entriesIn(record, proposals, { nowMs, status: isChosen ? 'chosen' : 'accepted' }, executed))
+    for (const entry of entriesIn(
+      record,
+      proposals,
+      { nowMs, status: isChosen ? 'chosen' : 'accepted' },
+      executed,
+    ))
       yield entry.status === 'executed' && instanceId >= stalledAt ? { ...entry, status: 'stalled' } : entry;
   }
 }

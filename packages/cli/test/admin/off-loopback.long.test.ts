@@ -81,14 +81,17 @@ needs('namespaces', 'ip')('adminPublicMetrics opens the metrics, and nothing els
   expect(answers).toMatchObject({ '/metrics': 200, '/status': 403, '/console': 403, '/challenge': 403 });
 });
 
-needs('namespaces', 'ip')('the command sends a port without TLS nothing, unless it is allowed to', async () => {
-  const allowed = { seen: [`Bearer ${adminToken}`] };
-  expect(await outputOf(plainProgram)).toMatchObject([
-    { seen: [], said: expect.stringContaining('add --allow-plain-http') },
-    allowed,
-    allowed,
-  ]);
-});
+needs('namespaces', 'ip')(
+  'the command sends a port without TLS nothing, unless it is allowed to',
+  async () => {
+    const allowed = { seen: [`Bearer ${adminToken}`] };
+    expect(await outputOf(plainProgram)).toMatchObject([
+      { seen: [], said: expect.stringContaining('add --allow-plain-http') },
+      allowed,
+      allowed,
+    ]);
+  },
+);
 
 needs('namespaces', 'ip')('with encryptedNetwork, the token reads in plain HTTP', async () => {
   const answers = {
@@ -107,7 +110,11 @@ needs('namespaces', 'ip')('with encryptedNetwork, the token reads in plain HTTP'
 });
 
 needs('namespaces', 'ip')('encryptedNetwork does not open a port that has no token', async () => {
-  expect(await answersOf({ secret, encryptedNetwork: true })).toMatchObject({ '/metrics': 401, '/status': 401, token: 401 });
+  expect(await answersOf({ secret, encryptedNetwork: true })).toMatchObject({
+    '/metrics': 401,
+    '/status': 401,
+    token: 401,
+  });
 });
 
 needs('namespaces', 'ip')(

@@ -3,7 +3,15 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { chainChecksum, encodeBatch, StateMachine, wrapValue, type Batch, type Node, type Proposal } from 'gaios';
+import {
+  chainChecksum,
+  encodeBatch,
+  StateMachine,
+  wrapValue,
+  type Batch,
+  type Node,
+  type Proposal,
+} from 'gaios';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { gaios } from '@gaios/test-harness/command';
 import { CALL, logJson, moduleOf, newFolder, withNode, write } from '@gaios/test-harness/log-folders';

@@ -158,7 +158,9 @@ test(
   'adding a node of another cluster says who refuses the connection, and why',
   async () => {
     const [one, four] = await Promise.all(
-      [1, 4].map((nodeId) => boot(nodeId, { nodes: [at(nodeId)], bootstrap: true, ports: { trustsBootstrap: true } })),
+      [1, 4].map((nodeId) =>
+        boot(nodeId, { nodes: [at(nodeId)], bootstrap: true, ports: { trustsBootstrap: true } }),
+      ),
     );
     await Promise.all([one, four].map(write));
     await one.addLearner(0, 4, at(4).address, CALL);

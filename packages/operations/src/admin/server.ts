@@ -89,7 +89,15 @@ export class AdminServer {
     this.#whyWaiting = ports.whyWaiting ?? (() => undefined);
     const nodesOnRecord = (): readonly PeerAddress[] => this.#node?.ports.nodesOnRecord?.() ?? [];
     this.#access = new AccessControl(
-      { token, secret, tls: tls !== undefined, encryptedNetwork, publicMetrics, ownName: hostname(), nodesOnRecord },
+      {
+        token,
+        secret,
+        tls: tls !== undefined,
+        encryptedNetwork,
+        publicMetrics,
+        ownName: hostname(),
+        nodesOnRecord,
+      },
       ports.clock,
       ports.random,
     );
@@ -275,7 +283,10 @@ export const openAdmin = async (
 ): Promise<AdminServer | undefined> =>
   address === undefined
     ? undefined
-    : AdminServer.listen({ address, token, secret, tls, showsValues, publicMetrics, encryptedNetwork }, ports);
+    : AdminServer.listen(
+        { address, token, secret, tls, showsValues, publicMetrics, encryptedNetwork },
+        ports,
+      );
 
 const goneSignal = (response: ServerResponse): AbortSignal => {
   const gone = new AbortController();

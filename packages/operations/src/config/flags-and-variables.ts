@@ -34,7 +34,13 @@ export const flagEntries = (args: readonly string[], complain: Complain): Entry[
 };
 
 /** They tell the `gaios` command which nodes to ask, and as who. Its other variables are settings, with the same meaning. */
-const OF_THE_COMMAND = new Set(['GAIOS_ADMIN', 'GAIOS_ALLOW_PLAIN_HTTP', 'GAIOS_CLIENTS', 'GAIOS_SERVER_CA_FILE', 'GAIOS_TOKEN']);
+const OF_THE_COMMAND = new Set([
+  'GAIOS_ADMIN',
+  'GAIOS_ALLOW_PLAIN_HTTP',
+  'GAIOS_CLIENTS',
+  'GAIOS_SERVER_CA_FILE',
+  'GAIOS_TOKEN',
+]);
 
 /** What Kubernetes and Docker set for each service whose name begins with `gaios`. No setting has such a name. */
 const OF_A_SERVICE = /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?)$/;
