@@ -21,7 +21,7 @@ import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { entriesOf, type Entry } from '../../log/entries.ts';
 import { withLogFolder } from '../../log/folder.ts';
-import { withNodes } from '../../log/nodes.ts';
+import { withNodes, type Excerpt, type NodesSource } from '../../log/nodes.ts';
 import { verifyGroup, type Verified } from '../../log/verify.ts';
 import { loadMachines } from '../../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
@@ -43,6 +43,14 @@ interface DumpFlags extends AdminFlags, FetchFlags {
   readonly since?: number;
   readonly until?: number;
   readonly module?: string;
+}
+
+type Held = Excerpt['held'];
+
+interface DumpParts {
+  readonly held: Held;
+  readonly machines: SMFac | undefined;
+  readonly stalledAt: number | undefined;
 }
 
 interface VerifyFlags {
@@ -91,16 +99,25 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
       "name one of these: a data folder, the backups' destination, or running nodes with --admin",
     );
   const module = flags.module === undefined ? undefined : await loadMachines(flags.module);
-  const dumpLog = async (log: GroupLog, source?: LogSource): Promise<void> => {
+  const dumpLog = async (log: GroupLog, source?: LogSource, held: Held = log.meta): Promise<void> => {
     const made = module && source && (await makeMachines(source, log, module));
     try {
-      await dumpEntries(log, { machines: made?.machines, stalledAt: source?.stalledAt?.(group) }, flags, io);
+      await dumpEntries(log, { held, machines: made?.machines, stalledAt: source?.stalledAt?.(group) }, flags, io);
     } finally {
       await made?.close();
     }
   };
   const dump = async (source: LogSource): Promise<void> => dumpLog(await source.open(group), source);
-  if (path === undefined) return withNodes(await clientsOf(flags, io), io.signal, dump);
+  const dumpNodes = async (source: NodesSource): Promise<void> => {
+    const { log, held, lacksStatus } = await source.excerpt(group, flags);
+    // The machines need only the releases, which group 0 has at the end of its log.
+    const open = async (idx: number): Promise<GroupLog> =>
+      (await source.excerpt(idx, { from: INSTANCE_MAX })).log;
+    await dumpLog(log, { ...source, open }, held);
+    if (lacksStatus)
+      io.err(`To see which commands were executed, and which were skipped, add --from ${log.meta.minChosen}.\n`);
+  };
+  if (path === undefined) return withNodes(await clientsOf(flags, io), io.signal, dumpNodes);
   const history = await findHistory(path, { needsLog: true, untilMs: untilTime }, flags, io);
   const wanted = { group, sinceMs, untilTime, needsSource: module !== undefined };
   if (history !== undefined)
@@ -114,11 +131,11 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
 
 const dumpEntries = async (
   log: GroupLog,
-  { machines, stalledAt }: { readonly machines: SMFac | undefined; readonly stalledAt: number | undefined },
+  { held, machines, stalledAt }: DumpParts,
   flags: DumpFlags,
   io: CliIo,
 ): Promise<void> => {
-  const { minChosen, chosenUpTo } = log.meta;
+  const { minChosen, chosenUpTo } = held;
   const { from = minChosen, to = INSTANCE_MAX, since = -Infinity, until = Infinity, json } = flags;
   // The lines are printed as they are read, so the widths cannot depend on them.
   const line = lineWith(Math.max('instance'.length, String(chosenUpTo).length + 4));
@@ -135,16 +152,14 @@ const dumpEntries = async (
       proposal && (await decodeValue(proposal.smId, proposal.payload, machines?.get(proposal.smId)));
     io.out(json ? `${faithfulJson(recordOf(entry, command))}\n` : rowsOf(entry, command).map(line).join(''));
   }
-  const isLate = flags.since !== undefined && from === minChosen && !log.isWhole && since < (firstMs ?? 0);
+  const isLate = flags.since !== undefined && from === minChosen && minChosen > 1 && since < (firstMs ?? 0);
   const begin = isLate ? `, and begins at ${timeText(firstMs!)}` : '';
   if (count === 0 || Math.max(from, 1) < minChosen || isLate)
-    io.err(`The log of group ${log.groupIdx} holds ${rangeText(log.meta, 'instances ')}${begin}.\n`);
+    io.err(`The log of group ${log.groupIdx} holds ${rangeText(held, 'instances ')}${begin}.\n`);
 };
 
-const rangeText = (
-  { minChosen, chosenUpTo }: Pick<Verified, 'minChosen' | 'chosenUpTo'>,
-  before = '',
-): string => (chosenUpTo < minChosen ? 'no instances' : `${before}${minChosen}-${chosenUpTo}`);
+const rangeText = ({ minChosen, chosenUpTo }: Held, before = ''): string =>
+  chosenUpTo < minChosen ? 'no instances' : `${before}${minChosen}-${chosenUpTo}`;
 
 const lineWith =
   (instanceWidth: number) =>
