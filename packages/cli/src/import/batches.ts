@@ -64,6 +64,7 @@ export class Batches {
   readonly #call: Call;
   readonly #hash = createHash('sha256');
   #rows = 0;
+  #isStored = true;
 
   constructor(
     file: ProgressFile,
@@ -88,10 +89,16 @@ export class Batches {
     if (last && !pending && !(await this.#knows(last.key))) throw this.#cannotContinue(FORGOTTEN);
   }
 
-  pass(row: Row): void {
-    this.#hash.update(cellsText(row));
-    if (++this.#rows === this.progress.rows && this.#digest() !== this.progress.hash)
+  pass(rows: readonly Row[]): void {
+    this.#hash.update(rows.map(cellsText).join(''));
+    if ((this.#rows += rows.length) === this.progress.rows && this.#digest() !== this.progress.hash)
       throw this.#cannotContinue('the file has changed in the part that is already imported');
+  }
+
+  /** Writes the progress, if the file lacks the success of the last batch. */
+  store(): void {
+    if (!this.#isStored) this.#file.write(this.progress);
+    this.#isStored = true;
   }
 
   end(): void {
@@ -133,19 +140,22 @@ export class Batches {
     const filled = batch.filter(({ json }) => json !== undefined);
     const [first, last] = [filled[0]?.row.line, filled.at(-1)?.row.line];
     if (first === undefined || last === undefined) {
-      for (const { row } of batch) this.pass(row);
+      this.pass(batch.map(({ row }) => row));
       return undefined;
     }
     const { pending } = this.progress;
     const key = pending?.key ?? `import-${randomUUID()}`;
     if (!pending) this.#save({ pending: { key, rows: batch.length, lines: [first, last] } });
     const refusal = await this.#settle(`[${filled.map(({ json }) => json).join()}]`, key, pending ? 1 : 0);
-    if (refusal === undefined) {
-      for (const { row } of batch) this.pass(row);
-      this.imported += filled.length;
+    if (refusal !== undefined) {
+      this.#save({});
+      return { ...refusal, reason: this.#withLocations(refusal.reason, filled) };
     }
-    this.#save(refusal ? {} : { last: { key, line: last } });
-    return refusal && { ...refusal, reason: this.#withLocations(refusal.reason, filled) };
+    this.pass(batch.map(({ row }) => row));
+    this.imported += filled.length;
+    // This is written with the key of the next batch. After a crash before that, this batch is the one in doubt.
+    this.#note({ last: { key, line: last } });
+    return undefined;
   }
 
   /** The node counts the elements of the argument. */
@@ -214,10 +224,15 @@ export class Batches {
     return this.#hash.copy().digest('hex');
   }
 
-  #save(change: Pick<Progress, 'last' | 'pending'>): void {
+  #note(change: Pick<Progress, 'last' | 'pending'>): void {
     const { fromLine, last } = this.progress;
     this.progress = { rows: this.#rows, hash: this.#digest(), fromLine, last, ...change };
-    this.#file.write(this.progress);
+    this.#isStored = false;
+  }
+
+  #save(change: Pick<Progress, 'last' | 'pending'>): void {
+    this.#note(change);
+    this.store();
   }
 
   #cannotContinue(why: string): CliError {

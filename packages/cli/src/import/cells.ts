@@ -17,7 +17,11 @@ type Convert = (text: string, options: CellOptions) => Converted;
 
 const digitsOf = (number: string): string => number.replace(/e.*|\D/gi, '').replace(/^0+/, '');
 
+/** It is JSON as it is, and no double rounds it. */
+const SHORT_INTEGER = /^(?:0|-?[1-9]\d{0,14})$/;
+
 export const number: Convert = (given, { decimal }) => {
+  if (SHORT_INTEGER.test(given)) return given;
   if (/^(NaN|-?Infinity)$/.test(given)) return `{"$number":"${given}"}`;
   if (decimal === undefined && /^[+-]?[1-9]\d{0,2}\.\d{3}$/.test(given))
     return { problem: 'is ambiguous: add --decimal . or remove the thousands separators' };

@@ -93,6 +93,7 @@ const fromText = ({ types, literals }: Field, options: CellOptions): ((text: str
   const candidates = Object.entries(converters).filter(
     ([type]) => types.has(type) && (!takesText || type in OPENINGS),
   );
+  if (candidates.length === 0) return (given) => JSON.stringify(given);
   return (given) => {
     const text = given.trim();
     let first: Converted | undefined;

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
 import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 import { findMachine, listedMachine } from '../calls/machines.ts';
@@ -30,6 +31,8 @@ export interface ImportFlags
 
 /** The most characters in a batch. Even at three bytes each, a batch stays below the limit of an argument. */
 const BATCH_LENGTH_MAX = 256 * 1024;
+/** The request of the batch under way advances only between two turns of the event loop. */
+const ROWS_PER_TURN = 100;
 
 export const importFile = async (
   { machine, name, path }: Readonly<Record<'machine' | 'name' | 'path', string>>,
@@ -172,7 +175,7 @@ const findCommand = async (
   };
 };
 
-/** Resolves with the number of empty rows. */
+/** Reads the next batch while the cluster executes the last one. Resolves with the number of empty rows. */
 const feed = async (
   pieces: AsyncIterable<Iterable<Row>>,
   columns: Columns,
@@ -181,18 +184,27 @@ const feed = async (
   signal: AbortSignal,
 ): Promise<number> => {
   const batch: ReadyRow[] = [];
+  const { fromLine = 1 } = batches.progress;
+  // The batch that an earlier run has left in doubt is sent again with the same rows.
+  let { pending } = batches.progress;
   let [length, empty] = [0, 0];
-  const flush = (): Promise<void> => {
+  let sending = Promise.resolve();
+  const flush = async (): Promise<void> => {
+    await sending;
     length = 0;
-    return batches.send(batch.splice(0));
+    sending = batches.send(batch.splice(0));
+    // Whoever waits for it next gets the error.
+    sending.catch(() => {});
+    if (pending === undefined) return;
+    await sending;
+    ({ pending } = batches.progress);
   };
   try {
     for await (const rows of pieces) {
       signal.throwIfAborted();
       for (const row of rows) {
-        const { pending, fromLine = 1 } = batches.progress;
         if (row.format === 'csv' && row.cells.length === 0) columns.checkHeader(row);
-        else if (batches.isBehind || (batches.progress.rows === 0 && row.line < fromLine)) batches.pass(row);
+        else if (batches.isBehind || (batches.progress.rows === 0 && row.line < fromLine)) batches.pass([row]);
         else {
           const json = columns.jsonOf(row);
           if (json === undefined) empty++;
@@ -200,14 +212,19 @@ const feed = async (
           length += json?.length ?? 0;
           if (batch.length >= (pending?.rows ?? rowsMax) || (!pending && length >= BATCH_LENGTH_MAX))
             await flush();
+          else if (batch.length % ROWS_PER_TURN === 1) await nextTurn();
         }
       }
     }
+    await flush();
   } catch (error) {
-    if (error instanceof BadLine && !batches.progress.pending) await flush();
+    // An error of the batch under way is about an earlier row.
+    await sending;
+    if (error instanceof BadLine && !pending) await flush();
     throw error;
+  } finally {
+    await sending.finally(() => batches.store());
   }
-  await flush();
   batches.end();
   return empty;
 };
