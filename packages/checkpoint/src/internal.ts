@@ -15,3 +15,4 @@ export { internalsOf, isOfDisk, isTemporary, pinFor, withPin, type TemporaryFold
 export type { InternalWriterOptions } from './store/writer.ts';
 export type { AdmissionPort } from './transfer/fetcher.ts';
 export { hasPlace, isLarge } from './transfer/policy.ts';
+export { gathered } from './base/file-io.ts';

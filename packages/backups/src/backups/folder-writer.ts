@@ -1,18 +1,22 @@
 /** Writes a backup into a folder, durably, and so that only its owner can read it. */
 
 import { join, makeDurableFolder, nodeFiles, parentOf, privateFiles, withFile } from '@gaios/checkpoint';
+import { gathered } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { BackupWriter } from './ports.ts';
 import { fillTarget } from './target.ts';
 
+/** A socket gives pieces of 64 KiB, and each write costs a trip to another thread. */
+const WRITE_BYTES = 1024 * 1024;
+
 export const folderWriter = (root: string): BackupWriter => ({
   root,
-  put: async (name, _size, pieces) => {
+  put: async (name, size, pieces) => {
     const path = join(root, name);
     await makeDurableFolder(privateFiles, parentOf(path));
     await withFile(privateFiles.open(path, 'create'), async (file) => {
       let at = 0;
-      for await (const piece of pieces) {
+      for await (const piece of gathered(pieces, Math.min(size, WRITE_BYTES))) {
         await file.write(piece, at);
         at += piece.length;
       }

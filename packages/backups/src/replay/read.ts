@@ -43,31 +43,47 @@ export const verify = async (
 };
 
 /**
- * Yields the content of a file. Each piece is valid until the next one is requested. A wrong hash throws only after the
- * last piece.
+ * Yields the content of a file, for a caller that hashes it anyway, and then calls `checkHash`. Each piece is valid until
+ * the next one is requested.
  * @throws GaiosError CHECKPOINT_DAMAGED, CHECKPOINT_NOT_A_FILE, STORAGE_IO
  */
-export async function* verifiedPieces(
+export async function* unverifiedPieces(
   { folder, id }: Pick<FoundCheckpoint, 'folder' | 'id'>,
   file: ManifestFile,
   progress?: Progress,
 ): AsyncGenerator<Uint8Array> {
   await checkSize({ folder, id }, file);
-  const hash = createHash('sha256');
   const open = await files.open(join(folder, pathOf(file)), 'read');
   try {
     for await (const piece of piecesOf(open, file.size)) {
       progress?.signal.throwIfAborted();
-      hash.update(piece);
       yield piece;
       progress?.onBytes(piece.length);
     }
   } finally {
     await open.close().catch(() => {});
   }
-  if (hash.digest('hex') === file.sha256) return;
+}
+
+/** @throws GaiosError CHECKPOINT_DAMAGED */
+export const checkHash = ({ id }: Pick<FoundCheckpoint, 'id'>, file: ManifestFile, sha256: string): void => {
+  if (sha256 === file.sha256) return;
   const facts = { id, smId: file.smId, path: file.path };
   throw new GaiosError('CHECKPOINT_DAMAGED', 'its content does not match its hash', { facts });
+};
+
+/** Like `unverifiedPieces`, but a wrong hash throws after the last piece. */
+export async function* verifiedPieces(
+  checkpoint: Pick<FoundCheckpoint, 'folder' | 'id'>,
+  file: ManifestFile,
+  progress?: Progress,
+): AsyncGenerator<Uint8Array> {
+  const hash = createHash('sha256');
+  for await (const piece of unverifiedPieces(checkpoint, file, progress)) {
+    hash.update(piece);
+    yield piece;
+  }
+  checkHash(checkpoint, file, hash.digest('hex'));
 }
 
 /** Returns the framework's own state. @throws as `verifiedPieces` */

@@ -31,7 +31,7 @@ import type { ListedGroup } from '../backups/contents.ts';
 import { slotsOf } from '../backups/old-group.ts';
 import { fillTarget } from '../backups/target.ts';
 import { findCheckpoints, type Found, type FoundCheckpoint } from '../replay/find.ts';
-import { readGroup, verifiedPieces, type Progress } from '../replay/read.ts';
+import { checkHash, readGroup, unverifiedPieces, type Progress } from '../replay/read.ts';
 import { loadable, type LoadableOptions } from './examine.ts';
 import { incomplete, lacksOf } from './lacks.ts';
 import { newIncarnations, type NewGroup } from './new-incarnation.ts';
@@ -228,7 +228,8 @@ const writeCheckpoint = async (
   for (const machine of machines) writer.addMachine(machine.smId, machine.instanceId);
   for (const file of named) {
     if (file.smId === FRAMEWORK_SM_ID) continue;
-    await writer.addFile(file.smId, file.path, verifiedPieces(found!, file, progress));
+    const { sha256 } = await writer.addFile(file.smId, file.path, unverifiedPieces(found!, file, progress));
+    checkHash(found!, file, sha256);
   }
   const configuration = encodeConcluded(concluded);
   await writer.finish({ gid: concluded.configuration.gid, instanceId, checksum, configuration });

@@ -62,6 +62,27 @@ export async function* piecesOf(file: OpenFile, size: number): AsyncGenerator<Ui
   }
 }
 
+/** Combines small pieces into ones of up to `bytes`. A piece is valid until the next one is requested. */
+export async function* gathered(
+  pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  bytes: number,
+): AsyncGenerator<Uint8Array> {
+  const buffer = new Uint8Array(bytes);
+  let filled = 0;
+  for await (const piece of pieces) {
+    if (filled > 0 && filled + piece.length > bytes) {
+      yield buffer.subarray(0, filled);
+      filled = 0;
+    }
+    if (piece.length > 0 && piece.length >= bytes) yield piece;
+    else {
+      buffer.set(piece, filled);
+      filled += piece.length;
+    }
+  }
+  if (filled > 0) yield buffer.subarray(0, filled);
+}
+
 /** A piece is valid only during the call of `onPiece`. */
 export const hashFile = async (
   file: OpenFile,

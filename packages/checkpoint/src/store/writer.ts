@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
 import { COPY_BYTES, FRAMEWORK_BYTES_MAX } from '../base/limits.ts';
-import { checkRoom, makeDurableFolder, piecesOf, withFile, writeFile } from '../base/file-io.ts';
+import { checkRoom, gathered, makeDurableFolder, piecesOf, withFile, writeFile } from '../base/file-io.ts';
 import { sealManifest, type Manifest, type ManifestFile, type ManifestMachine } from './manifest.ts';
 import {
   checkPath,
@@ -103,28 +103,30 @@ export class CheckpointWriter {
    * Adds the file with the framework's state. Rejects with CHECKPOINT_TOO_LARGE if the state is too large to be read
    * again, since the log would otherwise be deleted for an unusable checkpoint.
    */
-  addFramework(pieces: Iterable<Uint8Array>): Promise<void> {
-    return this.addFile(FRAMEWORK_SM_ID, FRAMEWORK_PATH, readable(pieces));
+  async addFramework(pieces: Iterable<Uint8Array>): Promise<void> {
+    await this.addFile(FRAMEWORK_SM_ID, FRAMEWORK_PATH, readable(pieces));
   }
 
   /**
    * Writes a file. The memory of a piece may be reused once the next piece is requested. Rejects with the error that
    * `pieces` throws, or with CHECKPOINT_BAD_NAME, STORAGE_IO, STORAGE_FULL or ABORTED. If `cloneTo` succeeds in creating
-   * the file, the pieces are not read.
+   * the file, the pieces are not read. Resolves with the file's entry in the manifest.
    */
   async addFile(
     smId: number,
     path: string,
     pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
     cloneTo?: (path: string) => Promise<boolean>,
-  ): Promise<void> {
+  ): Promise<ManifestFile> {
     const target = await this.#place(smId, path);
     const isCloned = cloneTo !== undefined && (await cloneTo(target));
     const file = await this.#store.files.open(target, isCloned ? 'update' : 'create');
     try {
       const { size, sha256 } = await (isCloned ? this.#measure(file) : this.#fill(file, pieces));
       await file.sync();
-      this.#written.push({ smId, path, size, sha256 });
+      const added = { smId, path, size, sha256 };
+      this.#written.push(added);
+      return added;
     } finally {
       await file.close().catch(() => {});
     }
@@ -247,9 +249,6 @@ export class CheckpointWriter {
   ): Promise<{ readonly size: number; readonly sha256: string }> {
     const hash = createHash('sha256');
     const { syncEveryBytes = SYNC_EVERY_BYTES } = this.#options;
-    // Small pieces are combined, since a system call for each of them would dominate the time.
-    const gathered = new Uint8Array(COPY_BYTES);
-    let filled = 0;
     let size = 0;
     let unsynced = 0;
     const write = async (bytes: Uint8Array): Promise<void> => {
@@ -273,21 +272,11 @@ export class CheckpointWriter {
       }
       await this.#options.pace?.(bytes.length);
     };
-    for await (const piece of pieces) {
+    // Small pieces are combined, since a system call for each of them would dominate the time.
+    for await (const piece of gathered(pieces, COPY_BYTES)) {
       if (this.#aborted) throw new GaiosError('ABORTED');
-      if (filled + piece.length <= gathered.length) {
-        gathered.set(piece, filled);
-        filled += piece.length;
-        continue;
-      }
-      await write(gathered.subarray(0, filled));
-      filled = 0;
-      if (piece.length < gathered.length) {
-        gathered.set(piece, 0);
-        filled = piece.length;
-      } else await write(piece);
+      await write(piece);
     }
-    if (filled > 0) await write(gathered.subarray(0, filled));
     // The log is deleted behind this checkpoint before anybody reads it again.
     const stored = await file.size();
     if (stored !== size) {

@@ -3,16 +3,19 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { CheckpointPolicy, TokenBucket } from '@gaios/checkpoint';
 import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
-import { AdaptiveBucket } from '../../src/util/send-rate.ts';
+import { AdaptiveBucket, BUSY } from '../../src/util/adaptive-bucket.ts';
 
 const MiB = 1024 * 1024;
 
 afterEach(() => void jest.restoreAllMocks());
 
-test('the rate of a transfer follows the load', () => {
+test.each([
+  ['checkpointSendBytes', [256, 8, 80, 8]],
+  ['checkpointWriteBytes', [256, 8, 8, 8]],
+])('the default of %s follows the load', (option, rates) => {
   let nowMs = 0;
   const log = { instances: 0, bytes: 0 };
-  const bucket = new AdaptiveBucket({ nowMs: () => nowMs }, 8, 1, () => [log]);
+  const bucket = new AdaptiveBucket({ nowMs: () => nowMs }, { lowest: 8, burst: 1, busy: BUSY[option] }, () => [log]);
   const rateAt = (instances, bytes = 0) => {
     let sent = 0;
     for (let ms = 0; ms < 11_000; ms++, nowMs++) {
@@ -22,12 +25,20 @@ test('the rate of a transfer follows the load', () => {
     }
     return Math.round(sent / 10);
   };
-  expect([rateAt(0), rateAt(5_000), rateAt(20), rateAt(10, 10 * MiB)]).toEqual([256, 8, 80, 8]);
+  expect([rateAt(0), rateAt(5_000), rateAt(20), rateAt(10, 10 * MiB)]).toEqual(rates);
+});
+
+test.each([undefined, 64 * MiB])('with checkpointWriteBytes %s', async (checkpointWriteBytes) => {
+  const setRate = jest.spyOn(TokenBucket.prototype, 'setRate');
+  const world = await CheckpointCluster.start({ voters: 1, node: { tuning: { checkpointWriteBytes } } });
+  await world.cluster.complete(world.cluster.node(1).checkpoint(0));
+  expect(setRate.mock.calls.length > 0).toBe(checkpointWriteBytes === undefined);
+  await world.close();
 });
 
 test.each([undefined, 8 * MiB])('with checkpointSendBytes %s', async (checkpointSendBytes) => {
   const setRate = jest.spyOn(TokenBucket.prototype, 'setRate');
-  const world = await CheckpointCluster.start({ node: { tuning: { checkpointSendBytes } } });
+  const world = await CheckpointCluster.start({ node: { tuning: { checkpointSendBytes, checkpointWriteBytes: 0 } } });
   await world.cluster.stop(3);
   await world.propose(1, 50);
   await world.cleaned([1, 2], 30);

@@ -1,7 +1,6 @@
 /** An answer that consists of bytes instead of JSON, and may be larger than memory. */
 
 import type { ServerResponse } from 'node:http';
-import { pipeline } from 'node:stream/promises';
 
 /** A client that reads nothing for this long loses its connection, so that what it holds is released. */
 const SILENCE_MS = 120_000;
@@ -9,11 +8,22 @@ const SILENCE_MS = 120_000;
 export interface DownloadParts {
   readonly bytes: number;
   readonly headers: Readonly<Record<string, string | number>>;
-  /** Read only as fast as the client takes them. */
+  /** Read only as fast as the client takes them. The memory of a piece may be reused once the next piece is requested. */
   readonly pieces: AsyncIterable<Uint8Array>;
   /** Called once, however the download ends. */
   readonly release: () => void;
 }
+
+/** Resolves when the socket no longer needs the piece. Node.js does not always call back once a connection has ended. */
+const written = (response: ServerResponse, piece: Uint8Array): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const closed = (): void => reject(new Error('the client has disconnected'));
+    response.once('close', closed).write(piece, (error) => {
+      response.off('close', closed);
+      if (error) reject(error);
+      else resolve();
+    });
+  });
 
 export class Download {
   readonly #parts: DownloadParts;
@@ -34,7 +44,8 @@ export class Download {
         'content-length': bytes,
         ...headers,
       });
-      await pipeline(pieces, response);
+      for await (const piece of pieces) await written(response, piece);
+      response.end();
     } catch {
       response.destroy();
     } finally {
