@@ -54,6 +54,20 @@ test('each function gives the agreed time', () => {
     expect(log.call(`SELECT ${call}`)).toBe('failed');
 });
 
+test("date() gives what SQLite's own function gives", () => {
+  const days = ['0000', '0300', '1000', '1582', '2024', '9999'].flatMap((year) =>
+    ['00', '01', '02', '10', '12', '13'].flatMap((month) =>
+      ['00', '01', '10', '28', '29', '31', '32'].map((day) => `${year}-${month}-${day}`),
+    ),
+  );
+  const times = ['', '\n', 'x', ' 00:00:00', 'T23:59:59.999Z', ' 23:59:59.9999', ' 24:00:00', ' 23:59:60', ' 00:10:00+02:00'];
+  const texts = JSON.stringify(days.flatMap((day) => times.map((time) => day + time)));
+  const sql = "SELECT date(value) AS day, date(value, '+1 day') AS next FROM json_each(?)";
+  expect(begun('').call((database) => database.all(sql, texts))).toEqual(
+    new Database(':memory:').prepare(sql).all(texts),
+  );
+});
+
 test('replicas agree on defaults and triggers, whatever they check and whichever views they serve', () => {
   const [rows, others] = [false, true].map((isChecking) => {
     const log = begun(`${SCHEMA}; ${INSERT}`, { isChecking });

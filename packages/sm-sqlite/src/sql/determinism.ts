@@ -45,7 +45,7 @@ export class SqlFunctions {
       database.function(keyword, options, () => this.#plain.call(name, [timeOf(this.#use(keyword))]));
     for (const name of DATES)
       database.function(name, { ...options, deterministic: true, safeIntegers: true }, (...args) =>
-        this.#plain.call(name, this.#withTime(name, args)),
+        (name === 'date' ? plainDay(args) : undefined) ?? this.#plain.call(name, this.#withTime(name, args)),
       );
   }
 
@@ -95,6 +95,16 @@ export class SqlFunctions {
 }
 
 const timeOf = ({ nowMs }: Source): string => new Date(nowMs).toISOString();
+
+/** A time in UTC whose day needs no calendar: each month has it, and no fraction rounds up to the next one. */
+const PLAIN_TIME =
+  /^[1-9]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])(?:[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,3})?Z?)?$/;
+
+/** The result of `date(column)` for most rows. Asking SQLite takes three times as long. */
+const plainDay = (args: readonly unknown[]): string | undefined => {
+  const time = args[0];
+  return args.length === 1 && typeof time === 'string' && PLAIN_TIME.test(time) ? time.slice(0, 10) : undefined;
+};
 
 /** A number, or a text that begins with a digit, as the values of a column do. */
 const isFixedTime = (arg: unknown): boolean =>
