@@ -60,7 +60,17 @@ test("date() gives what SQLite's own function gives", () => {
       ['00', '01', '10', '28', '29', '31', '32'].map((day) => `${year}-${month}-${day}`),
     ),
   );
-  const times = ['', '\n', 'x', ' 00:00:00', 'T23:59:59.999Z', ' 23:59:59.9999', ' 24:00:00', ' 23:59:60', ' 00:10:00+02:00'];
+  const times = [
+    '',
+    '\n',
+    'x',
+    ' 00:00:00',
+    'T23:59:59.999Z',
+    ' 23:59:59.9999',
+    ' 24:00:00',
+    ' 23:59:60',
+    ' 00:10:00+02:00',
+  ];
   const texts = JSON.stringify(days.flatMap((day) => times.map((time) => day + time)));
   const sql = "SELECT date(value) AS day, date(value, '+1 day') AS next FROM json_each(?)";
   expect(begun('').call((database) => database.all(sql, texts))).toEqual(

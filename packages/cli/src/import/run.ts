@@ -204,7 +204,8 @@ const feed = async (
       signal.throwIfAborted();
       for (const row of rows) {
         if (row.format === 'csv' && row.cells.length === 0) columns.checkHeader(row);
-        else if (batches.isBehind || (batches.progress.rows === 0 && row.line < fromLine)) batches.pass([row]);
+        else if (batches.isBehind || (batches.progress.rows === 0 && row.line < fromLine))
+          batches.pass([row]);
         else {
           const json = columns.jsonOf(row);
           if (json === undefined) empty++;

@@ -76,12 +76,15 @@ test('--since far from a checkpoint reads few pages, and the --from that it advi
   });
 });
 
-test.each(['first', 'after'])('a range of time near a checkpoint or the start has the status: %s', async (text) => {
-  const { time, instanceId } = written[text];
-  const { commands, err, pages } = await dump('--since', time, '--to', instanceId);
-  expect({ commands, err }).toEqual({ commands: [`${text} executed`], err: '' });
-  expect(pages).toBeLessThan(12);
-});
+test.each(['first', 'after'])(
+  'a range of time near a checkpoint or the start has the status: %s',
+  async (text) => {
+    const { time, instanceId } = written[text];
+    const { commands, err, pages } = await dump('--since', time, '--to', instanceId);
+    expect({ commands, err }).toEqual({ commands: [`${text} executed`], err: '' });
+    expect(pages).toBeLessThan(12);
+  },
+);
 
 test('--until ends the copy, and the status is known from a checkpoint within the range', async () => {
   const { commands, pages } = await dump('--since', written.before.time, '--until', written.late.time);

@@ -15,7 +15,11 @@ test.each([
 ])('the default of %s follows the load', (option, rates) => {
   let nowMs = 0;
   const log = { instances: 0, bytes: 0 };
-  const bucket = new AdaptiveBucket({ nowMs: () => nowMs }, { lowest: 8, burst: 1, busy: BUSY[option] }, () => [log]);
+  const bucket = new AdaptiveBucket(
+    { nowMs: () => nowMs },
+    { lowest: 8, burst: 1, busy: BUSY[option] },
+    () => [log],
+  );
   const rateAt = (instances, bytes = 0) => {
     let sent = 0;
     for (let ms = 0; ms < 11_000; ms++, nowMs++) {
@@ -38,7 +42,9 @@ test.each([undefined, 64 * MiB])('with checkpointWriteBytes %s', async (checkpoi
 
 test.each([undefined, 8 * MiB])('with checkpointSendBytes %s', async (checkpointSendBytes) => {
   const setRate = jest.spyOn(TokenBucket.prototype, 'setRate');
-  const world = await CheckpointCluster.start({ node: { tuning: { checkpointSendBytes, checkpointWriteBytes: 0 } } });
+  const world = await CheckpointCluster.start({
+    node: { tuning: { checkpointSendBytes, checkpointWriteBytes: 0 } },
+  });
   await world.cluster.stop(3);
   await world.propose(1, 50);
   await world.cleaned([1, 2], 30);

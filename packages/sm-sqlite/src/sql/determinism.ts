@@ -44,8 +44,12 @@ export class SqlFunctions {
     for (const [keyword, name] of Object.entries(KEYWORDS))
       database.function(keyword, options, () => this.#plain.call(name, [timeOf(this.#use(keyword))]));
     for (const name of DATES)
-      database.function(name, { ...options, deterministic: true, safeIntegers: true }, (...args) =>
-        (name === 'date' ? plainDay(args) : undefined) ?? this.#plain.call(name, this.#withTime(name, args)),
+      database.function(
+        name,
+        { ...options, deterministic: true, safeIntegers: true },
+        (...args) =>
+          (name === 'date' ? plainDay(args) : undefined) ??
+          this.#plain.call(name, this.#withTime(name, args)),
       );
   }
 
@@ -103,7 +107,9 @@ const PLAIN_TIME =
 /** The result of `date(column)` for most rows. Asking SQLite takes three times as long. */
 const plainDay = (args: readonly unknown[]): string | undefined => {
   const time = args[0];
-  return args.length === 1 && typeof time === 'string' && PLAIN_TIME.test(time) ? time.slice(0, 10) : undefined;
+  return args.length === 1 && typeof time === 'string' && PLAIN_TIME.test(time)
+    ? time.slice(0, 10)
+    : undefined;
 };
 
 /** A number, or a text that begins with a digit, as the values of a column do. */

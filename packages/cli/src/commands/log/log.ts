@@ -102,7 +102,12 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
   const dumpLog = async (log: GroupLog, source?: LogSource, held: Held = log.meta): Promise<void> => {
     const made = module && source && (await makeMachines(source, log, module));
     try {
-      await dumpEntries(log, { held, machines: made?.machines, stalledAt: source?.stalledAt?.(group) }, flags, io);
+      await dumpEntries(
+        log,
+        { held, machines: made?.machines, stalledAt: source?.stalledAt?.(group) },
+        flags,
+        io,
+      );
     } finally {
       await made?.close();
     }
@@ -115,7 +120,9 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
       (await source.excerpt(idx, { from: INSTANCE_MAX })).log;
     await dumpLog(log, { ...source, open }, held);
     if (lacksStatus)
-      io.err(`To see which commands were executed, and which were skipped, add --from ${log.meta.minChosen}.\n`);
+      io.err(
+        `To see which commands were executed, and which were skipped, add --from ${log.meta.minChosen}.\n`,
+      );
   };
   if (path === undefined) return withNodes(await clientsOf(flags, io), io.signal, dumpNodes);
   const history = await findHistory(path, { needsLog: true, untilMs: untilTime }, flags, io);
