@@ -335,6 +335,9 @@ importers:
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../packages/storage-sqlite
+      '@gaios/testkit':
+        specifier: workspace:*
+        version: link:../packages/testkit
       '@gaios/transport-ws':
         specifier: workspace:*
         version: link:../packages/transport-ws

@@ -24,8 +24,6 @@ import { runHttp } from './http/run.ts';
 import { runJobs } from './jobs/run.ts';
 import { compareKv } from './kv/compare.ts';
 import { runKv } from './kv/run.ts';
-import { compareCommands } from './machine/commands.ts';
-import { runLive } from './live/run.ts';
 import { runMachine } from './machine/run.ts';
 import { runMaster } from './master/run.ts';
 import { runMeter } from './meter/run.ts';
@@ -62,11 +60,7 @@ const runs: Record<Suite, Run> = {
   },
   kv: (plan, builds, { samples, comparisons }) =>
     plan.isInTurns('kv') ? compareKv(plan, builds, comparisons) : runKv(plan, samples),
-  machine: async (plan, builds, { samples, comparisons }) => {
-    await compareCommands(plan, builds, comparisons);
-    await runMachine(plan, samples, comparisons);
-    await runLive(plan, samples, comparisons);
-  },
+  machine: (plan, _, { samples, comparisons }) => runMachine(plan, samples, comparisons),
   clients: (plan, builds, { comparisons }) => runClients(plan, builds, comparisons),
   jobs: (plan, builds, { comparisons }) => runJobs(plan, builds, comparisons),
   http: (plan, builds, { comparisons }) => runHttp(plan, builds, comparisons),

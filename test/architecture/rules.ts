@@ -200,6 +200,9 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/client',
     '@gaios/recipes',
     '@gaios/recipes/client',
+    '@gaios/testkit/cluster',
+    '@gaios/testkit/machines',
+    '@gaios/testkit/sim',
     'gaios',
     'gaios/engine',
     '@gaios/example-kv',
@@ -223,7 +226,7 @@ const packageOf = (specifier: string): string =>
  * user's bundle, so the path of the import is computed.
  */
 const COMPUTED_IMPORTS = new Set([
-  'bench/src/machine/start-child.ts',
+  'bench/src/wide/row.ts',
   'packages/releases/src/bundle.ts',
   'packages/cli/src/module/machines-module.ts',
   'verify/src/mutation/loader.ts',

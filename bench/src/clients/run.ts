@@ -1,17 +1,15 @@
-/** `bench clients`: callers outside the cluster. Their commands in turns with `propose`; the map and the lock with etcd. */
+/** `bench clients`: callers outside the cluster. The map and the lock, in turns with etcd. */
 
-import { proposeSides } from '../cluster/compare.ts';
 import { figuresOf, SETTLE_MS } from '../cluster/rows.ts';
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons, Figures } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { leftOut, programVersion } from '../harness/programs.ts';
 import { compareInTurns, ownSides, type Side } from '../harness/turns.ts';
-import { STRICT_CHILD } from '../machine/commands.ts';
 import { startEtcd } from '../peers/etcd.ts';
 import { runH2load } from '../peers/h2load.ts';
 import type { Work } from './caller-child.ts';
-import { gaiosWithCallers, serverWithCallers, withCallers, type Callers } from './callers.ts';
+import { serverWithCallers, withCallers, type Callers } from './callers.ts';
 
 interface Row {
   readonly id: string;
@@ -21,7 +19,6 @@ interface Row {
 
 const KEYS = 10_000;
 const KEYS_QUICK = 200;
-const COMMANDS = { id: 'clients/commands/c100', clients: 100 };
 
 const rowOf = (work: Work, clients: number): Row => ({ id: `clients/${work}/c${clients}`, work, clients });
 const all = [
@@ -63,19 +60,12 @@ const h2loadSide = (plan: Plan, etcd: string, program: string): Side<Row> => ({
   },
 });
 
-const compareCommands = (plan: Plan, builds: readonly Build[], comparisons: Comparisons): Promise<void> => {
-  const callers = { program: new URL('commands-child.js', import.meta.url), start: {} };
-  const own = ownSides(builds, (build) => gaiosWithCallers(plan, build, STRICT_CHILD, callers));
-  return compareInTurns(plan, [COMMANDS], [...own, ...proposeSides(plan, builds)], comparisons);
-};
-
 /** Returns remarks. */
 export const runClients = async (
   plan: Plan,
   builds: readonly Build[],
   comparisons: Comparisons,
 ): Promise<string[]> => {
-  if (plan.wants(COMMANDS.id)) await compareCommands(plan, builds, comparisons);
   const rows = all.filter(({ id }) => plan.wants(id));
   if (rows.length === 0) return [];
   const callers = {

@@ -4,26 +4,11 @@ import type { Build } from '../harness/builds.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { leftOut } from '../harness/programs.ts';
-import {
-  compareInTurns,
-  orStop,
-  ownSides,
-  referenceSides,
-  type Running,
-  type Side,
-} from '../harness/turns.ts';
+import { compareInTurns, orStop, ownSides, type Running, type Side } from '../harness/turns.ts';
 import { warmRow } from './warm-up.ts';
 import { batchingsOf, Phxpaxos, type Batching } from '../peers/phxpaxos.ts';
 import { Cluster } from './cluster.ts';
-import {
-  clusterBlocks,
-  figuresOf,
-  PLAIN_ROW,
-  SETTLE_MS,
-  SMALL_BYTES,
-  warmUp,
-  type ClusterRow,
-} from './rows.ts';
+import { clusterBlocks, figuresOf, SETTLE_MS, SMALL_BYTES, warmUp, type ClusterRow } from './rows.ts';
 
 type Shape = Omit<ClusterRow, 'id'>;
 
@@ -41,13 +26,6 @@ const startGaios = async (plan: Plan, build: Build, { groups, leader }: Shape): 
     stop: () => cluster.stop(),
   };
 };
-
-/** `node.propose` with 100 clients, which the layers above it are compared with. */
-export const proposeSides = (plan: Plan, builds: readonly Build[]): Side<unknown>[] =>
-  referenceSides(plan, builds, 'propose', async (build) => {
-    const { prepare, stop } = await startGaios(plan, build, PLAIN_ROW);
-    return { prepare: () => prepare(PLAIN_ROW), stop };
-  });
 
 /** phxpaxos forwards no proposals: the node that is asked proposes them itself. */
 const suitsPhxpaxos = ({ leader, batch, valueBytes }: Shape): boolean =>

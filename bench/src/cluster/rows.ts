@@ -37,9 +37,6 @@ export const SETTLE_MS = 100;
 export const WARM_CLIENTS = 100;
 export const WARM_TIMES = 10;
 
-/** 100 clients that propose small values to one group, at its leader. */
-export const PLAIN_ROW = { groups: 1, clients: 100, valueBytes: SMALL_BYTES, batch: 1, leader: 1 };
-
 const rowsOf = (groups: number, leader: number, suffix: string): ClusterRow[] => {
   const row = (clients: number, kind: string, valueBytes: number, batch: number): ClusterRow => ({
     id: `cluster/g${groups}/c${clients}${kind}${suffix}`,

@@ -32,7 +32,7 @@ test.each([
   ['kv/g1/set/c100', 'RedisRaft', { rate: 120 }, 'pass'],
   ['kv/g1/set/c100', 'RedisRaft', { rate: 10 }, 'missed'],
   ['clients/watch/c1', 'etcd under Node.js', { p50Ms: 1.1 }, 'missed'],
-  ['machine/strict/c100', 'propose', { rate: 44 }, 'missed'],
+  ['machine/archive/c100', 'no archive', { rate: 44 }, 'missed'],
 ])('%s beside %s at %j: %s, and no failure', (row, name, own, verdict) => {
   expect(lines(row, { name }, [own])).toMatchObject([{ verdict }]);
   expect(exitCodeOf(lines(row, { name }, [own]), true)).toBe(0);

@@ -120,8 +120,6 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
     ['http/c100', 'rate', 12],
     ['http/c1', 'rate', 8],
   ],
-  class: [['machine/release/c100', 'rate', 0.95]],
-  success: ['throws', 'rejects'].map((how) => [`machine/${how}/c100`, 'rate', 0.9]),
   'etcd under h2load': [
     ['clients/set/c100', 'rate', 2],
     ['clients/get/c100', 'rate', 4],
@@ -131,26 +129,12 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
     ['clients/watch/c1', 'p50', 1],
     ['clients/watch/c100', 'p50', 1],
   ],
-  propose: [
-    ['machine/strict/c100', 'rate', 0.45],
-    ['clients/commands/c100', 'rate', 0.4],
-  ],
-  'no live views': ['memory', 'sqlite'].map((store) => [`machine/live/${store}/c100`, 'rate', 0.7]),
-  'not compared': [['machine/compared/c100', 'rate', 0.97]],
-  'no watchdog': [['machine/watchdog/c100', 'rate', 0.98]],
   'plain archive': [['machine/encrypted/c100', 'rate', 0.95]],
   'no archive': [['machine/archive/c100', 'rate', 0.95]],
   'no report': [
     ['machine/report/c100', 'rate', 0.8],
     ['machine/report/c100', 'p99', 2],
   ],
-  'local transfers': [['machine/transfers/g8', 'rate', 0.33]],
-  // The aim of these is the same cost, which cannot be shown more exactly than the noise allows.
-  'no tracing': [['machine/tracing/c100', 'rate', 0.9]],
-  'no timers': [['machine/timers/c100', 'rate', 0.9]],
-  '10 watchers': [['machine/watchers/c100', 'rate', 0.9]],
-  '8 groups': [['machine/transfers/g80', 'rate', 0.9]],
-  '10,000': ['timers', 'sessions', 'events'].map((what) => [`machine/100000/${what}`, 'rate', 0.9]),
 };
 
 /** The noise: how far two starts of the same version may be apart. Tails vary more than rates. */

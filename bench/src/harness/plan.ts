@@ -74,7 +74,7 @@ export interface Plan {
   readonly peers: Peers;
   /** Other versions of Node, under which Gaios runs too. */
   readonly nodes: readonly OtherNode[];
-  /** Leaves out the peers, and the loads on Gaios that serve only for comparison. */
+  /** Leaves out the peers. */
   readonly alone: boolean;
   /** Whether the rows of `cluster` and of `kv` are measured in turns, and not beside the baselines of the machine. */
   readonly isInTurns: (suite: 'cluster' | 'kv') => boolean;
@@ -107,7 +107,7 @@ export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   --against VERSION  measure in turns with a commit or a built checkout
   --node FOLDER   also run Gaios under FOLDER/bin/node;
                   may be repeated
-  --alone         leave out the peers, and propose where it serves for comparison
+  --alone         leave out the peers
   --dir FOLDER    a folder on the disk to measure; default: that for temporary files
 Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
   --postgres PROGRAM  shop, zones and bank; initdb and pg_basebackup are beside it

@@ -62,10 +62,8 @@ export const targets: readonly Target[] = [
   aim('checkpoint/restore/memory', '>=', 5, 'x rate of the cluster'),
   aim('checkpoint/restore/sqlite', '>=', 5, 'x rate of the cluster'),
   aim('threads/busy', '>=', 1.7, 'x rate without threads'),
-  aim('threads/empty', '>=', 0.7, 'x rate without threads'),
   aim('threads/slow/elections', '<=', 0, 'elections'),
   aim('threads/slow/delay', '<=', 500, 'ms for the longest call of another group'),
-  aim('threads/handle', '>=', 1, 'x rate of a strict machine'),
   aim('cluster/learner-stopped', '<=', 1.1, 'x p50 without a learner'),
   bound('cluster/memory', '<=', 1.1, 'x RSS of minute 2'),
   aim('start/version', '<=', 2, 'x time of node -e 0'),
@@ -73,14 +71,7 @@ export const targets: readonly Target[] = [
   aim('start/node', '<=', 1.1, 'x time of the last release'),
   aim('start/restart', '<=', 0.45, 'x CPU time of the last release'),
   aim('start/status', '<=', 0.6, 'x CPU time of the last release'),
-  aim('machine/compared/state', '<=', 1, '% of the time'),
-  aim('machine/release/start', '<=', 500, 'ms more than with a class'),
   aim('machine/release/memory', '<=', 1.05, 'x memory after 10 releases'),
-  ...['memory', 'sqlite'].flatMap((store) =>
-    [1_000, 10_000].map((views) =>
-      aim(`machine/live/${store}/delay/${views}`, '<=', 100, 'ms from a command to its watcher, p99'),
-    ),
-  ),
   aim('machine/idle/cpu', '<=', 0.6, 'CPU s a minute more'),
   aim('machine/idle/entries', '<=', 0, 'log entries'),
   ...['objects', 'rows'].flatMap((records) =>

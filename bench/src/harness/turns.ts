@@ -54,20 +54,6 @@ export const ownSides = <Row>(builds: readonly Build[], start: Starter<Row>): Si
     start: () => start(build),
   }));
 
-/** Another load on this checkout, to compare with under each Node. It is not profiled. */
-export const referenceSides = <Row>(
-  { alone }: Pick<Plan, 'alone'>,
-  builds: readonly Build[],
-  name: string,
-  start: Starter<Row>,
-): Side<Row>[] => {
-  const own = alone ? [] : builds.filter(({ isVersion }) => !isVersion);
-  return ownSides(
-    own.map((build) => ({ ...build, name, cpuProfiles: undefined })),
-    start,
-  );
-};
-
 /**
  * Compares the first side with each other one. One start of a process can be slower than the next, so rows that are
  * worse in the only round get a second one.

@@ -1,4 +1,4 @@
-/** The rows of `bench machine` about what releases cost a node: at its start, and in memory after many of them. */
+/** The row of `bench machine` about the memory that a node needs after many releases. */
 
 import { createHash } from 'node:crypto';
 import { symlinkSync, writeFileSync } from 'node:fs';
@@ -6,11 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Child } from '../harness/child.ts';
 import type { Plan } from '../harness/plan.ts';
-import { median } from '../harness/statistics.ts';
 import { makeFolder, removeFolder } from '../harness/work-dir.ts';
 import type { Start, Started } from './start-child.ts';
 
-export const RELEASE_START = 'machine/release/start';
 export const RELEASE_MEMORY = 'machine/release/memory';
 
 /** This limit only detects hangs. */
@@ -42,33 +40,21 @@ const inChild = async <T>(act: (start: (asked: Start) => Promise<Started>) => Pr
   }
 };
 
-type Edit = (edition: number, usesReleases?: boolean) => Start;
+type Edit = (edition: number) => Start;
 
 const inProject = async <T>(plan: Plan, act: (edit: Edit) => Promise<T>): Promise<T> => {
   const folder = makeFolder(plan.folder);
   symlinkSync(fileURLToPath(new URL('../../node_modules', import.meta.url)), join(folder, 'node_modules'));
   try {
-    return await act((edition, usesReleases = true) => {
+    return await act((edition) => {
       const module = join(folder, 'machines.mjs');
       writeFileSync(module, sourceOf(edition));
-      return { dataDir: join(folder, usesReleases ? 'release' : 'class'), module, edition, usesReleases };
+      return { dataDir: join(folder, 'data'), module, edition };
     });
   } finally {
     await removeFolder(folder);
   }
 };
-
-/** Restarts with unchanged code, in turns, each in a new process. The release is built from its source every time. */
-export const releaseStart = (plan: Plan): Promise<Record<string, number>> =>
-  inProject(plan, async (edit) => {
-    const msOf = async (usesReleases: boolean): Promise<number> =>
-      (await inChild((start) => start(edit(1, usesReleases)))).ms;
-    const more: number[] = [];
-    for (let turn = 0; turn < (plan.quick ? 2 : 6); turn++)
-      more.push((await msOf(true)) - (await msOf(false)));
-    // The first turn has bootstrapped the clusters.
-    return { [RELEASE_START]: median(more.slice(1)) };
-  });
 
 /** Each figure is that of a new process, which has executed all the switches so far. */
 export const releaseMemory = (plan: Plan): Promise<Record<string, number>> =>

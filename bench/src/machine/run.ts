@@ -1,23 +1,20 @@
-/** `bench machine`: what commands cost beside proposals, whether timers, sessions and events make them dearer, and for how long a large state stops the event loop. */
+/** `bench machine`: what takes longer than a row of `bench wide` may: the log archive, a long report, idle timers, and a million records. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { optionRows } from 'gaios';
 import { Cluster } from '../cluster/cluster.ts';
-import { SPREAD } from '../cluster/placement.ts';
 import { figuresOf, SETTLE_MS, WARM_TIMES } from '../cluster/rows.ts';
 import { Child, profiled } from '../harness/child.ts';
-import type { Comparisons, Figures } from '../harness/comparisons.ts';
-import type { LoadOptions, LoadResult } from '../harness/load.ts';
+import type { Comparisons } from '../harness/comparisons.ts';
+import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { compareInTurns, type Running, type Side } from '../harness/turns.ts';
 import { warmRow } from '../cluster/warm-up.ts';
 import type { Pauses, Records } from './pause-child.ts';
-import { RELEASE_MEMORY, RELEASE_START, releaseMemory, releaseStart } from './releases.ts';
-import type { Stock } from './replica-child.ts';
+import { RELEASE_MEMORY, releaseMemory } from './releases.ts';
 
 const CLIENTS = 100;
-const TRANSFER_CLIENTS = 1_000;
 const TIMERS = 1_000_000;
 /** A turn lasts as long as the report, since the write-ahead log grows all that time. */
 const REPORT_MS = 10_000;
@@ -29,13 +26,12 @@ const QUICK_SHARE = 20;
 const IDLE_TIMES = 10;
 /** This limit only detects hangs. */
 const ASK_MS = 300_000;
-const SMALL_STATE = 'machine/compared/state';
 const IDLE_CPU = 'machine/idle/cpu';
 const IDLE_ENTRIES = 'machine/idle/entries';
 
 const sized = (plan: Plan, count: number): number => (plan.quick ? count / QUICK_SHARE : count);
 
-/** `armed` is the number of timers, or of watchers. */
+/** `armed` is the number of timers. */
 const startCluster = async (
   plan: Plan,
   armed: number,
@@ -54,21 +50,13 @@ const startCluster = async (
   return cluster;
 };
 
-const startReplica = (cpuProfiles: string | undefined): Child =>
-  new Child(new URL('replica-child.js', import.meta.url), 'replica', profiled(cpuProfiles));
-
-const loaded = (
-  plan: Plan,
-  cluster: Cluster,
-  call: string,
-  shape: Pick<LoadOptions, 'clients' | 'groups'>,
-): Running<unknown> => {
-  const options = { ...shape, warmMs: SETTLE_MS, pids: cluster.pids };
+const loaded = (plan: Plan, cluster: Cluster, call: string): Running<unknown> => {
+  const options = { clients: CLIENTS, groups: 1, warmMs: SETTLE_MS, pids: cluster.pids };
   const load = (measureMs: number): Promise<LoadResult> =>
     cluster.ask(call, { ...options, measureMs }, measureMs);
   return {
     prepare: async () => {
-      await warmRow(plan, shape.clients, (ms) => load(ms).then(figuresOf), WARM_TIMES * plan.warmMs);
+      await warmRow(plan, CLIENTS, (ms) => load(ms).then(figuresOf), WARM_TIMES * plan.warmMs);
       return async () => figuresOf(await load(plan.turnMs));
     },
     stop: () => cluster.stop(),
@@ -78,99 +66,29 @@ const loaded = (
 const clusterSide = (
   plan: Plan,
   name: string,
-  call: 'command' | 'propose' | 'besideReport',
-  armed: number,
+  call: 'command' | 'besideReport',
   child?: string,
 ): Side<unknown> => ({
   name,
   start: async () => {
-    const cluster = await startCluster(plan, armed, name === 'own', child);
-    return loaded(plan, cluster, call, { clients: CLIENTS, groups: 1 });
-  },
-});
-
-const transfersSide = (
-  plan: Plan,
-  name: string,
-  call: 'local' | 'between',
-  groups: number,
-): Side<unknown> => ({
-  name,
-  start: async () => {
-    const cluster = await Cluster.start({
-      parentFolder: plan.folder,
-      pin: plan.pin,
-      cpuProfiles: name === 'own' ? plan.cpuProfiles : undefined,
-      groups,
-      leader: SPREAD,
-      nodeChild: new URL('transfers-child.js', import.meta.url),
-    });
-    return loaded(plan, cluster, call, { clients: TRANSFER_CLIENTS, groups });
+    const cluster = await startCluster(plan, 0, name === 'own', child);
+    return loaded(plan, cluster, call);
   },
 });
 
 const reportSide = (plan: Plan, name: string, call: 'besideReport' | 'command'): Side<unknown> =>
-  clusterSide({ ...plan, turnMs: sized(plan, REPORT_MS) }, name, call, 0, 'report-child.js');
-
-const replicaSide = (plan: Plan, name: string, stock: Stock, count: number): Side<unknown> => ({
-  name,
-  start: async () => {
-    const child = startReplica(name === 'own' ? plan.cpuProfiles : undefined);
-    await child.ask('fill', { stock, count: sized(plan, count) }, ASK_MS);
-    return {
-      prepare: async () => {
-        await child.ask('turn', plan.warmMs, ASK_MS);
-        return () => child.ask<Figures>('turn', plan.turnMs, ASK_MS);
-      },
-      stop: () => child.stop(),
-    };
-  },
-});
+  clusterSide({ ...plan, turnMs: sized(plan, REPORT_MS) }, name, call, 'report-child.js');
 
 const comparedRows = (plan: Plan): Record<string, Side<unknown>[]> => ({
-  'machine/compared/c100': [
-    clusterSide(plan, 'own', 'command', 0),
-    clusterSide(plan, 'not compared', 'command', 0, 'uncompared-child.js'),
-  ],
-  'machine/tracing/c100': [
-    clusterSide(plan, 'own', 'command', 0, 'unsampled-child.js'),
-    clusterSide(plan, 'no tracing', 'command', 0),
-  ],
-  'machine/watchdog/c100': [
-    clusterSide(plan, 'own', 'command', 0),
-    clusterSide(plan, 'no watchdog', 'command', 0, 'unwatched-child.js'),
-  ],
   'machine/archive/c100': [
-    clusterSide(plan, 'own', 'command', 0, 'archiving-child.js'),
-    clusterSide(plan, 'no archive', 'command', 0),
+    clusterSide(plan, 'own', 'command', 'archiving-child.js'),
+    clusterSide(plan, 'no archive', 'command'),
   ],
   'machine/encrypted/c100': [
-    clusterSide(plan, 'own', 'command', 0, 'encrypting-child.js'),
-    clusterSide(plan, 'plain archive', 'command', 0, 'archiving-child.js'),
-  ],
-  'machine/timers/c100': [
-    clusterSide(plan, 'own', 'command', TIMERS),
-    clusterSide(plan, 'no timers', 'command', 0),
-  ],
-  'machine/watchers/c100': [
-    clusterSide(plan, 'own', 'command', 1_000, 'watchers-child.js'),
-    clusterSide(plan, '10 watchers', 'command', 10, 'watchers-child.js'),
+    clusterSide(plan, 'own', 'command', 'encrypting-child.js'),
+    clusterSide(plan, 'plain archive', 'command', 'archiving-child.js'),
   ],
   [REPORT]: [reportSide(plan, 'own', 'besideReport'), reportSide(plan, 'no report', 'command')],
-  'machine/transfers/g8': [
-    transfersSide(plan, 'own', 'between', 8),
-    transfersSide(plan, 'local transfers', 'local', 8),
-  ],
-  'machine/transfers/g80': [
-    transfersSide(plan, 'own', 'between', 80),
-    transfersSide(plan, '8 groups', 'between', 8),
-  ],
-  ...Object.fromEntries(
-    (['timers', 'sessions', 'events'] as const).map((stock) => [
-      `machine/100000/${stock}`,
-      [replicaSide(plan, 'own', stock, 100_000), replicaSide(plan, '10,000', stock, 10_000)],
-    ]),
-  ),
 });
 
 /** A cluster with timers and one without are idle at the same time. The CPU time is that of three processes. */
@@ -217,22 +135,10 @@ const pauses = (records: Records): Block => {
   return { rows: works.map(rowOf), run };
 };
 
-const smallState = async (plan: Plan): Promise<Record<string, number>> => {
-  const child = startReplica(plan.cpuProfiles);
-  try {
-    const roundMs = await child.ask<number>('hash', null, ASK_MS);
-    return { [SMALL_STATE]: (100 * roundMs) / optionRows.compareIntervalMs.default };
-  } finally {
-    await child.stop();
-  }
-};
-
 const blocks: readonly Block[] = [
-  { rows: [SMALL_STATE], run: smallState },
   { rows: [IDLE_CPU, IDLE_ENTRIES], run: idle },
   pauses('objects'),
   pauses('rows'),
-  { rows: [RELEASE_START], run: releaseStart },
   { rows: [RELEASE_MEMORY], run: releaseMemory },
 ];
 

@@ -10,13 +10,13 @@ const VALUE = new Uint8Array(randomBytes(100));
 /** Few enough that one command does not hold up the heartbeats. */
 const TIMERS_PER_COMMAND = 10_000;
 
-type Options = Pick<NodeOptions, 'tuning' | 'tracing' | 'ports' | 'backups'>;
+type Options = Pick<NodeOptions, 'backups'>;
 
-export const serveCounter = (options: Options | ((asked: NodeChildOptions) => Options) = {}): void =>
+export const serveCounter = (optionsOf?: (asked: NodeChildOptions) => Options): void =>
   serveNode({
     options: (asked) => ({
       stateMachines: () => [new Discard(), new Counter()],
-      ...(typeof options === 'function' ? options(asked) : options),
+      ...optionsOf?.(asked),
     }),
     handlers: (running) => ({
       command: (load: LoadOptions) => {

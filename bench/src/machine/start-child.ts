@@ -1,8 +1,7 @@
-/** One node that is started on a data folder, with a class or with a release. It needs `--expose-gc`. */
+/** One node that is started on a data folder, with a release. It needs `--expose-gc`. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
-import { Node, type NodeOptions, type StateMachine } from 'gaios';
+import { Node } from 'gaios';
 import { serveChild } from '../harness/serve-child.ts';
 import { freePorts } from '../harness/work-dir.ts';
 
@@ -11,12 +10,9 @@ export interface Start {
   /** Exports the class `Tally`, whose view `edition` returns `edition`. */
   readonly module: string;
   readonly edition: number;
-  readonly usesReleases: boolean;
 }
 
 export interface Started {
-  /** From the import of the module until its code has answered a call. */
-  readonly ms: number;
   /** In the heap and in buffers, after a collection. */
   readonly bytes: number;
 }
@@ -28,16 +24,9 @@ interface Tally {
 
 const LOOK_MS = 2;
 
-const machinesOf = async ({ module, usesReleases }: Start): Promise<Partial<NodeOptions>> => {
-  if (usesReleases) return { machines: module };
-  const { Tally } = (await import(pathToFileURL(module).href)) as { Tally: new () => StateMachine };
-  return { stateMachines: () => [new Tally()] };
-};
-
 serveChild({
   start: async (asked: Start): Promise<Started> => {
     const [port] = await freePorts(1);
-    const beganMs = performance.now();
     const node = await Node.run({
       nodeId: 1,
       // Nobody dials the address on record.
@@ -46,17 +35,16 @@ serveChild({
       dataDir: asked.dataDir,
       // So that a start executes every switch.
       checkpoints: false,
-      ...(await machinesOf(asked)),
+      machines: asked.module,
     });
     try {
       const tally = node.machine(1) as unknown as Tally;
       await tally.add();
       while ((await tally.edition()) !== asked.edition) await sleep(LOOK_MS);
-      const ms = performance.now() - beganMs;
       // Buffers are freed only after the collection that has found them.
       for (let count = 0; count < 3; count++) await sleep(100).then(() => globalThis.gc?.());
       const { heapUsed, external } = process.memoryUsage();
-      return { ms, bytes: heapUsed + external };
+      return { bytes: heapUsed + external };
     } finally {
       await node.close();
     }

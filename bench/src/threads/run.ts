@@ -1,13 +1,11 @@
-/** `bench threads`: a state machine on worker threads, against the same machine on the main thread; and its handle. */
+/** `bench threads`: a state machine on worker threads, against the same machine on the main thread. */
 
 import { join } from 'node:path';
-import { startGaiosServers } from '../clients/gaios-servers.ts';
 import { Child, profiled } from '../harness/child.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
 import type { Load, Measured, StartOptions } from './child.ts';
-import type { HandleLoad } from './handle-child.ts';
 import { stepsPerMs } from './machines.ts';
 
 interface Found {
@@ -49,13 +47,13 @@ const withNodes = async <T>(
 
 const drive = (child: Child, load: Load): Promise<Measured> => child.ask<Measured>('drive', load, ASK_MS);
 
-/** The run with threads is between two without, so that a drift of the machine affects both sides. */
-const rates = async (plan: Plan, row: string, executeMs: number): Promise<Found> => {
+/** Each operation takes a millisecond. The run with threads is between two without, so that a drift of the machine affects both sides. */
+const rates = async (plan: Plan): Promise<Found> => {
   const durationMs = plan.quick ? 300 : 5_000;
   const load = {
     groups: GROUPS,
-    callers: executeMs === 0 ? 250 : 25,
-    steps: executeMs * stepsPerMs(),
+    callers: 25,
+    steps: stepsPerMs(),
     durationMs,
   };
   const rate = (threads: number): Promise<number> =>
@@ -66,7 +64,7 @@ const rates = async (plan: Plan, row: string, executeMs: number): Promise<Found>
   const [before, threaded, after] = [await rate(0), await rate(THREADS), await rate(0)];
   const plain = (before + after) / 2;
   const note = `${Math.round(threaded)} calls a second on ${THREADS} threads, and ${Math.round(plain)} without`;
-  return { values: { [row]: threaded / plain }, note };
+  return { values: { 'threads/busy': threaded / plain }, note };
 };
 
 /** Group 0 has one slow operation. Group 1, which is on the other thread, is called all the while. */
@@ -89,38 +87,9 @@ const slow = async (plan: Plan): Promise<Found> => {
   };
 };
 
-/** Both machines run on the same three servers. The run on bytes is between two of the strict machine. */
-const handle = async (plan: Plan): Promise<Found> => {
-  const build = { name: 'Gaios', cpuProfiles: plan.cpuProfiles };
-  const { servers, address } = await startGaiosServers(
-    build,
-    plan.folder,
-    new URL('handle-server.js', import.meta.url),
-  );
-  const callers = new Child(
-    new URL('handle-child.js', import.meta.url),
-    'callers',
-    profiled(plan.cpuProfiles),
-  );
-  const rate = (of: HandleLoad['of']): Promise<number> =>
-    callers.ask('load', { of, measureMs: plan.quick ? 300 : 5_000 } satisfies HandleLoad, ASK_MS);
-  try {
-    await callers.ask('start', address, ASK_MS);
-    const [before, bytes, after] = [await rate('strict'), await rate('bytes'), await rate('strict')];
-    const strict = (before + after) / 2;
-    const note = `${Math.round(bytes)} calls a second on bytes, and ${Math.round(strict)} of a strict machine`;
-    return { values: { 'threads/handle': bytes / strict }, note };
-  } finally {
-    await callers.stop();
-    await servers.stop();
-  }
-};
-
 const blocks: readonly (readonly [rows: readonly string[], run: (plan: Plan) => Promise<Found>])[] = [
-  [['threads/busy'], (plan) => rates(plan, 'threads/busy', 1)],
-  [['threads/empty'], (plan) => rates(plan, 'threads/empty', 0)],
+  [['threads/busy'], rates],
   [['threads/slow/elections', 'threads/slow/delay'], slow],
-  [['threads/handle'], handle],
 ];
 
 export const runThreads = async (plan: Plan, samples: Samples): Promise<void> => {

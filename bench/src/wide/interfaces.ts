@@ -22,27 +22,29 @@ const callOf =
 
 const resultOf = (body: string): unknown => (JSON.parse(body) as { result?: unknown }).result;
 
+/** Each call that is under way has a connection, which later calls use again. */
+export const httpCallOf = (scene: Scene, address: string, smId: number): Call => {
+  const idle: HttpConnection[] = [];
+  scene.defer(() => idle.forEach((connection) => connection.close()));
+  return async (name, argument, key) => {
+    const connection = idle.pop() ?? new HttpConnection(address);
+    const header = key === undefined ? AUTHORIZATION : `${AUTHORIZATION}\r\nidempotency-key: ${key}`;
+    const { status, body } = await connection.request(
+      `/machines/${smId}/${name}`,
+      JSON.stringify(argument),
+      header,
+    );
+    idle.push(connection);
+    if (status !== 200) throw new Error(`the answer is ${status} ${body}`);
+    return resultOf(body);
+  };
+};
+
 export const interfaces = {
   handle: (_, { node }, machine) => callOf(node.machine(machine as never)),
   client: async (scene, { address }, machine) =>
     callOf((await clientOf(scene, address)).machine(machine as never)),
-  /** Each call that is under way has a connection, which later calls use again. */
-  http: (scene, { address }, { smId }) => {
-    const idle: HttpConnection[] = [];
-    scene.defer(() => idle.forEach((connection) => connection.close()));
-    return async (name, argument, key) => {
-      const connection = idle.pop() ?? new HttpConnection(address);
-      const header = key === undefined ? AUTHORIZATION : `${AUTHORIZATION}\r\nidempotency-key: ${key}`;
-      const { status, body } = await connection.request(
-        `/machines/${smId}/${name}`,
-        JSON.stringify(argument),
-        header,
-      );
-      idle.push(connection);
-      if (status !== 200) throw new Error(`the answer is ${status} ${body}`);
-      return resultOf(body);
-    };
-  },
+  http: (scene, { address }, { smId }) => httpCallOf(scene, address, smId),
   command:
     (scene, { variables }, { smId }) =>
     async (name, argument, key) => {
@@ -57,7 +59,7 @@ export type Interface = keyof typeof interfaces;
 
 /** One row for each interface that has a size. The name of the interface ends its id. */
 export const throughEach = <Via extends string>(
-  sizes: Readonly<Record<Via, number>>,
+  sizes: Readonly<Partial<Record<Via, number>>>,
   rowOf: (via: Via) => Omit<Row, 'size'>,
 ): Row[] =>
   (Object.entries(sizes) as [Via, number][]).map(([via, size]) => {

@@ -21,7 +21,7 @@ export interface Served {
   readonly variables: NodeJS.ProcessEnv;
 }
 
-type Options = Omit<Partial<NodeOptions>, 'clients'> & {
+export type Options = Omit<Partial<NodeOptions>, 'clients'> & {
   readonly clients?: Partial<NonNullable<NodeOptions['clients']>>;
 };
 

@@ -26,9 +26,9 @@ const measure = async ({ file, id, rounds, quick, seed, peers, parentFolder }: O
   const [usual, large, theirs]: [Trial[], Trial[], Trial[]] = [[], [], []];
   if (!quick) await trial(row.prepare, 1, -1);
   for (let round = 0; round < rounds; round++) {
-    // The large size comes first: cold code would make the usual size look slow, and so hide growth.
-    large.push(await trial(row.prepare, FACTOR, round));
+    // In this order, what a large trial leaves behind is not freed during a small one, whose memory it would hide.
     usual.push(await trial(row.prepare, 1, round));
+    large.push(await trial(row.prepare, FACTOR, round));
     if (baseline !== undefined) theirs.push(await trial(baseline.prepare, FACTOR, round));
   }
   const { item, isBackground = false } = row;

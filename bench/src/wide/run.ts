@@ -14,7 +14,7 @@ import { machineText } from '../report/report.ts';
 import type { Order } from './row-child.ts';
 import { rowFiles, rowsOf } from './row.ts';
 import { tableOf } from './table.ts';
-import { lineOf, worstFirst, type Measured, type WideLine } from './verdict.ts';
+import { exitCodeOf, lineOf, worstFirst, type Measured, type WideLine } from './verdict.ts';
 
 /** Only detects hangs. */
 const ROUND_MS = 180_000;
@@ -87,5 +87,5 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
   process.stdout.write(`${tableOf(lines, values.markdown)}\n`);
   const failed = Object.keys(failures);
   if (failed.length > 0) process.stdout.write(`\nThese rows have failed: ${failed.join(', ')}\n`);
-  return lines.some(({ faults }) => faults.length > 0) ? 1 : failed.length > 0 ? 2 : 0;
+  return exitCodeOf(lines, failed.length);
 };

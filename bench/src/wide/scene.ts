@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { commandOf } from '../harness/builds.ts';
 import type { Peers } from '../harness/programs.ts';
@@ -94,4 +95,12 @@ export const inFlight = async (
     while (next < count) await call(next++, caller);
   };
   await Promise.all(Array.from({ length: callers }, loop));
+};
+
+export const listOf = <T>(length: number, make: (at: number) => T): T[] =>
+  Array.from({ length }, (_, at) => make(at));
+
+/** Asks every few milliseconds. The time limit of the row ends a wait in vain. */
+export const waitUntil = async (isSo: () => boolean | Promise<boolean>): Promise<void> => {
+  while (!(await isSo())) await sleep(5);
 };

@@ -87,3 +87,9 @@ export const lineOf = (measured: Measured, clock: Clock): WideLine => {
 /** Rows without a baseline come last. */
 export const worstFirst = (lines: readonly WideLine[]): WideLine[] =>
   lines.toSorted((a, b) => (b.ratio || 0) - (a.ratio || 0));
+
+/** A fault that was found counts even if other rows have failed. */
+export const exitCodeOf = (lines: readonly WideLine[], failures: number): number => {
+  if (lines.some(({ faults }) => faults.length > 0)) return 1;
+  return failures > 0 ? 2 : 0;
+};

@@ -1,3 +1,0 @@
-/** A module for `gaios serve`. */
-
-export const machines = new URL('live-machines.js', import.meta.url);

@@ -1,0 +1,45 @@
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from '@jest/globals';
+import { needs } from '../../../test/support/needs.ts';
+import type { WideLine } from './verdict.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'gaios-wide-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const wide = (...args: string[]): SpawnSyncReturns<string> =>
+  spawnSync(
+    process.execPath,
+    [fileURLToPath(new URL('../../dist/main.js', import.meta.url)), 'wide', ...args],
+    {
+      encoding: 'utf8',
+      timeout: 1_200_000,
+    },
+  );
+
+needs('openssl')('a smoke run does the work of every row, checks it, and has figures for it', () => {
+  const json = join(folder, 'wide.json');
+  const { status, stdout, stderr } = wide('--quick', '--seed', '7', '--json', json, '--dir', folder);
+  expect(status === 0 ? '' : `exit code ${status}: ${stderr}`).toBe('');
+  expect(stdout).toContain('--seed 7');
+
+  const { lines } = JSON.parse(readFileSync(json, 'utf8')) as { lines: WideLine[] };
+  const ids = lines.map(({ id }) => id);
+  expect(new Set(ids).size).toBe(ids.length);
+  for (const via of ['node', 'handle', 'client', 'http', 'command']) expect(ids).toContain(`propose/${via}`);
+  expect(lines.filter(({ us, ratio, growth }) => !(us > 0 && ratio > 0 && growth > 0))).toEqual([]);
+  const ratios = lines.map(({ ratio }) => ratio);
+  expect(ratios).toEqual(ratios.toSorted((a, b) => b - a));
+  const printed = stdout.split('\n').map((line) => line.split(' ')[0] ?? '');
+  expect(printed.filter((id) => ids.includes(id))).toEqual(ids);
+  expect(readdirSync(folder)).toEqual(['wide.json']);
+});
+
+test('a name that selects no row is refused, with the names that there are', () => {
+  const { status, stderr } = wide('--only', 'nothing');
+  expect(status).toBe(2);
+  expect(stderr).toMatch(/no row is selected[^]*\ncommand\/memory\/http\n/);
+});
