@@ -1,4 +1,4 @@
-/** `pnpm scenarios`: runs the transcripts of packages/testkit/scenarios. With `--rewrite`, records what happens. */
+/** `pnpm scenarios`: runs the transcripts of verify/scenarios. With `--rewrite`, records what happens. */
 import { runNode, tool } from './workspace.mjs';
 
 const rewrites = process.argv.includes('--rewrite');

@@ -1,6 +1,6 @@
 /** Judges what the clients have printed. Each check returns the violations that it finds. */
 
-import { checkLinearizable } from '../../packages/testkit/src/sim/checkers/linearizability.ts';
+import { checkLinearizable } from '../../verify/src/sim/checkers/linearizability.ts';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- whatever client.mjs prints
 export type Line = Record<string, any>;

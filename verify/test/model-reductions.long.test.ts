@@ -5,7 +5,8 @@
 
 import { describe, expect, test } from '@jest/globals';
 import * as core from '@gaios/core';
-import { type Letter, storageIdOf, SeededRandom } from '@gaios/testkit';
+import { storageIdOf, type Letter } from '../src/lab/lab.ts';
+import { SeededRandom } from '@gaios/testkit';
 import type { ModelNode, NodeOutcome } from '../src/model/model-node.ts';
 import { initialNode, stepNode, type NodeStep } from '../src/model/node.ts';
 import { copyNode, KeyWriter, normalise } from '../src/model/normal.ts';

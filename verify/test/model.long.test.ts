@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from '@jest/globals';
 import * as core from '@gaios/core';
-import { runTranscript } from '@gaios/testkit';
+import { runTranscript } from '../src/transcript/index.ts';
 import { share } from '../../test/support/share.ts';
 import { asScenario } from '../src/model/as-scenario.ts';
 import { checkModel, type ModelReport } from '../src/model/model.ts';

@@ -5,11 +5,11 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { runTranscript } from '@gaios/testkit';
+import { runTranscript } from '../src/transcript/index.ts';
 import { plantedBugs } from '../src/planted/bugs.ts';
 import { loadCore } from '../src/mutation/loader.ts';
 
-const folder = new URL('../../packages/testkit/scenarios/', import.meta.url);
+const folder = new URL('../scenarios/', import.meta.url);
 const rewrites = process.env['GAIOS_REWRITE_SCENARIOS'] === '1';
 
 describe('scenarios', () => {

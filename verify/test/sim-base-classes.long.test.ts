@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { mixes, simulate, type Workload } from '@gaios/testkit/sim';
+import { mixes, type Workload } from '@gaios/testkit/sim';
+import { simulate } from '../src/sim/run.ts';
 import { share } from '../../test/support/share.ts';
 import { kinds, withOptions } from './byte-machines.ts';
 

@@ -5,7 +5,8 @@ import { realpath } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { simulate, type SimulateOptions } from '@gaios/testkit/sim';
+import { simulate } from '../src/sim/run.ts';
+import type { SimulateOptions } from '@gaios/testkit/sim';
 import { CLOSE_GROUP, EXECUTED_BEFORE, OPEN_GROUP } from 'gaios/engine';
 import {
   InFolder,

@@ -2,7 +2,7 @@
 
 import { expect, jest, test } from '@jest/globals';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { simulate } from '@gaios/testkit/sim';
+import { simulate } from '../src/sim/run.ts';
 import { reject, StrictMachine } from 'gaios';
 import { z } from 'zod';
 

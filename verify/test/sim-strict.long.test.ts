@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, jest, test } from '@jest/globals';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { simulate } from '@gaios/testkit/sim';
+import { simulate } from '../src/sim/run.ts';
 import { reject, StrictMachine } from 'gaios';
 import { z } from 'zod';
 import { Counter } from '../../test/support/counters.ts';

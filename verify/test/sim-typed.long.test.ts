@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { StrictSqliteMachine, SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
-import { KvMachine, parseScenario, runScenario, simulate, type ClientContext } from '@gaios/testkit/sim';
+import { KvMachine } from '../src/sim/kv/machine.ts';
+import { parseScenario, type ClientContext } from '@gaios/testkit/sim';
+import { runScenario, simulate } from '../src/sim/run.ts';
 import { StrictMachine } from 'gaios';
 import { z } from 'zod';
 

@@ -2,11 +2,11 @@
 
 import { encodeChange, type Member, type Message, type MessageKind, type MessageOf } from '@gaios/core';
 import { SYSTEM_SM_ID } from '@gaios/sm-base';
-import type { Lab, LabNode, Letter } from '../../testkit/src/lab/lab.ts';
+import type { Lab, LabNode, Letter } from '../../../verify/src/lab/lab.ts';
 
-export { Lab, labTuning, type LabOptions, type Letter } from '../../testkit/src/lab/lab.ts';
-export { LabViolation } from '../../testkit/src/lab/checker.ts';
-export { runChaos, type ChaosOptions } from '../../testkit/src/lab/chaos.ts';
+export { Lab, labTuning, type LabOptions, type Letter } from '../../../verify/src/lab/lab.ts';
+export { LabViolation } from '../../../verify/src/lab/checker.ts';
+export { runChaos, type ChaosOptions } from '../../../verify/src/lab/chaos.ts';
 
 /** Asserts that a value exists. */
 export const must = <T>(value: T | undefined): T => {

@@ -8,6 +8,7 @@ import { backupNameOf, DESTINATION, LogArchive, LogCursor, type Piece } from 'ga
 import type { Beside } from '../harness/run.ts';
 import { Destination, memoryStore, type KeptBackup, type Outages } from './destination.ts';
 import { checkRestore } from './restores.ts';
+import type { LogChecker } from '../sim/checkers/log.ts';
 
 /** How often things happen. That depends on the length of a run. */
 export interface ArchivePace {
@@ -268,7 +269,7 @@ class ArchiveChecker {
           isRecorded = (piece.gap?.sequence ?? -1) >= from;
           // N1: the archive gives only chosen entries, in order.
           for (const each of cursor.take({ ...piece, hasSibling: name.hasSibling }))
-            log.checksum(name.nodeId, each.instanceId, each.checksum);
+            (log as LogChecker).checksum(name.nodeId, each.instanceId, each.checksum);
           // N2: the archive has all that was executed before the time that the piece promises.
           this.#checkHas(archive.pathOf(name), groupIdx, cursor.completeMs, cursor.point.instanceId);
         }

@@ -5,9 +5,11 @@
 
 import { bounded, CallError, type Consistency, type SmId, type StateMachineHandle } from '@gaios/client';
 import type { SeededRandom } from '@gaios/testkit';
-import { runWithOutsiders, violated, type World } from '@gaios/testkit/internal';
-import { drawScenario, encodeKv, KV_SM_ID } from '@gaios/testkit/sim';
-import type { KvMachine, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
+import { runWithOutsiders } from '../sim/run.ts';
+import { violated, type World } from '@gaios/testkit/internal';
+import { drawScenario } from '@gaios/testkit/sim';
+import { encodeKv, KV_SM_ID, type KvMachine } from '../sim/kv/machine.ts';
+import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { Host, hostFaults, openClientPorts } from '../harness/host.ts';
 import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
 import type { WorkloadReport } from '../harness/run.ts';

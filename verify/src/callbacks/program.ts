@@ -1,7 +1,7 @@
 /** The program of one process, which checks what its callbacks and its `whileMaster` tasks are told (O22). */
 
-import { bothSides, violated } from '@gaios/testkit/internal';
-import { textOfMembers } from '@gaios/testkit/sim';
+import { bothSides } from '../sim/checkers/memberships.ts';
+import { textOfMembers, violated } from '@gaios/testkit/internal';
 import type { MasterTaskContext, Node, NodeAddress, NodeOptions } from 'gaios';
 
 export interface ProgramParts {

@@ -3,7 +3,8 @@
 import { CallError } from '@gaios/client';
 import type { WireRequest } from '@gaios/proto/client';
 import type { SeededRandom } from '@gaios/testkit';
-import { runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
+import { violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import type { ClientsOptions } from 'gaios';

@@ -1,6 +1,7 @@
 /** A client whose node is silently cut off goes on elsewhere within three seconds, if a healthy quorum is in reach. */
 
-import { clusterView, violated, type World } from '@gaios/testkit/internal';
+import { clusterView } from '../sim/cluster-view.ts';
+import { violated, type World } from '@gaios/testkit/internal';
 import type { Host } from '../harness/host.ts';
 
 export const FAIL_OVER_MS = 3_000;

@@ -3,7 +3,8 @@
 import type { CallError, Client } from '@gaios/client';
 import { ReplicatedMap, LockMachine, MapMachine, QueueMachine, type Caller } from '@gaios/recipes';
 import { SeededRandom } from '@gaios/testkit';
-import { clockFaultsBeyond, runWithOutsiders, violated, type World } from '@gaios/testkit/internal';
+import { clockFaultsBeyond, violated, type World } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { optionRows } from 'gaios';

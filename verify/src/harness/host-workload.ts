@@ -3,7 +3,8 @@
 import { CallError, type Client } from '@gaios/client';
 import { SeededRandom } from '@gaios/testkit';
 import { TOO_LITTLE, type Outsiders, type World } from '@gaios/testkit/internal';
-import type { PlannedOperation, SimulationReport } from '@gaios/testkit/sim';
+import type { PlannedOperation } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import type { Host, HostFault, Life } from './host.ts';
 import { isRefusal, withCheckedRefusals } from './refusals.ts';
 import { Tally, type WorkloadReport } from './run.ts';

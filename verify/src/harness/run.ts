@@ -2,7 +2,7 @@
 
 import { replicaOf, type MachineReplica } from '@gaios/machine';
 import type { Outsiders, World } from '@gaios/testkit/internal';
-import type { SimulationReport } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 
 export interface WorkloadReport extends SimulationReport {
   /** How often each kind of thing happened: lines of the machines, errors by code and outcome, and so on. */

@@ -5,7 +5,8 @@
 
 import { CallError, type Handle } from '@gaios/client';
 import type { SeededRandom } from '@gaios/testkit';
-import { runWithOutsiders, violated, type Phase, type World } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
+import { violated, type Phase, type World } from '@gaios/testkit/internal';
 import type { RunOptions, Scenario } from '@gaios/testkit/sim';
 import { archiving } from '../archive/workload.ts';
 import { Host, hostFaults, openClientPorts } from '../harness/host.ts';

@@ -2,15 +2,11 @@
 
 import * as core from '@gaios/core';
 import { readFileSync } from 'node:fs';
-import { runChaos, runTranscript } from '@gaios/testkit';
-import {
-  type PlannedOperation,
-  encodeKv,
-  KV_SM_ID,
-  drawScenario,
-  runScenario,
-  type Workload,
-} from '@gaios/testkit/sim';
+import { runChaos } from '../lab/chaos.ts';
+import { runTranscript } from '../transcript/index.ts';
+import { drawScenario, type PlannedOperation, type Workload } from '@gaios/testkit/sim';
+import { encodeKv, KV_SM_ID } from '../sim/kv/machine.ts';
+import { runScenario } from '../sim/run.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { runIdentity } from '../identity/workload.ts';
@@ -258,7 +254,7 @@ const hunters = {
   },
 
   transcript: ({ name }: ByTranscript) => {
-    const expected = readFileSync(`packages/testkit/scenarios/${name}.txt`, 'utf8');
+    const expected = readFileSync(`verify/scenarios/${name}.txt`, 'utf8');
     const { text, errors } = runTranscript(expected);
     const lines = expected.split('\n');
     const at = text.split('\n').findIndex((line, index) => line !== lines[index]);

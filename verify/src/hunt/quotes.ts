@@ -46,7 +46,7 @@ export const outdated = (names: readonly BugName[]): string[] =>
   names.flatMap((name) => {
     const { change, detectors } = bugOf(name);
     const transcripts = detectors
-      .flatMap((each) => (each.by === 'transcript' ? `packages/testkit/scenarios/${each.name}.txt` : []))
+      .flatMap((each) => (each.by === 'transcript' ? `verify/scenarios/${each.name}.txt` : []))
       .filter((file) => read(file) === undefined)
       .map((file) => `${file} is gone. Name another detector.`);
     return [...misquotes([...change, ...withoutAssertions]), ...transcripts].map(

@@ -8,7 +8,7 @@ import { crc32 } from 'node:zlib';
 import { connect, type Client } from '@gaios/client';
 import { SeededRandom, VirtualClock } from '@gaios/testkit';
 import { MemoryClientNetwork, violated } from '@gaios/testkit/internal';
-import type { SimulationReport } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import type { NodeAddress } from 'gaios';
 import { addressOf, Computer, List, MAIN, type ComputerOptions, type Site } from './computer.ts';
 import { Ledger } from './ledger.ts';

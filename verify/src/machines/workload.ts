@@ -1,7 +1,8 @@
 /** Runs the journals in memory and on SQLite, with limits so small that they are reached all the time. */
 
 import { SeededRandom } from '@gaios/testkit';
-import { drawScenario, runScenario } from '@gaios/testkit/sim';
+import { drawScenario } from '@gaios/testkit/sim';
+import { runScenario } from '../sim/run.ts';
 import type { PerformerContext, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import type { MachineLimits } from 'gaios';
 import type { WorkloadReport } from '../harness/run.ts';

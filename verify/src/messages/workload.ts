@@ -6,13 +6,8 @@
 import { Writable } from 'node:stream';
 import { decodeEntry } from '@gaios/machine';
 import { SeededRandom } from '@gaios/testkit';
-import {
-  clockFaultsBeyond,
-  runWithOutsiders,
-  violated,
-  type Outsiders,
-  type World,
-} from '@gaios/testkit/internal';
+import { clockFaultsBeyond, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
 import { drawScenario } from '@gaios/testkit/sim';
 import type {
   ClientContext,

@@ -1,12 +1,13 @@
 /**
- * Converts a schedule of the model checker to a scenario of the laboratory (packages/testkit/scenarios/README.md),
+ * Converts a schedule of the model checker to a scenario of the laboratory (verify/scenarios/README.md),
  * which may be checked in. Both have the same replicas and the same letters in the same order. The laboratory keeps
  * letters that the model has removed as dead. So each command is tried out as it is written, to make sure that it names
  * the right letter.
  */
 
-import { runTranscript, labTuning, type Lab, type Letter } from '@gaios/testkit';
-import { Actors } from '@gaios/testkit/internal';
+import { runTranscript } from '../transcript/index.ts';
+import { labTuning, type Lab, type Letter } from '../lab/lab.ts';
+import { Actors } from '../transcript/run.ts';
 import { dutyOf } from './duties.ts';
 import type { Scenario } from './scenarios.ts';
 import { describeLetter, Scripts } from './script.ts';

@@ -16,7 +16,7 @@ import {
   type Configuration,
 } from '@gaios/core';
 import { decodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
-import { storageIdOf } from '@gaios/testkit';
+import { storageIdOf } from '../lab/lab.ts';
 import type { Concluded, ModelNode, NodeOutcome, ReadDeed } from './model-node.ts';
 import { enterReads, type OpenReads } from './reads.ts';
 import { bootstrapOf, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';

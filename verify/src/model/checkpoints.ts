@@ -5,7 +5,7 @@
  */
 
 import { checksumAt, decodeConcluded, initialConfiguration, type Message } from '@gaios/core';
-import { storageIdOf, type Letter } from '@gaios/testkit';
+import { storageIdOf, type Letter } from '../lab/lab.ts';
 import type { ModelCheckpoint, ModelNode } from './model-node.ts';
 
 interface Shipped {

@@ -21,7 +21,7 @@
  */
 
 import { mayVote, type Message, type MessageOf, type ReplicaState, type Speaker } from '@gaios/core';
-import { storageIdOf, type Letter } from '@gaios/testkit';
+import { storageIdOf, type Letter } from '../lab/lab.ts';
 import { shippedIn } from './checkpoints.ts';
 import type { ModelNode } from './model-node.ts';
 import type { ModelSetup } from './setup.ts';

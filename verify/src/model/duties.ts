@@ -7,7 +7,7 @@
 
 import type { ConfigurationChange, Member, ReplicaState } from '@gaios/core';
 import { SYSTEM_SM_ID } from '@gaios/sm-base';
-import { storageIdOf } from '@gaios/testkit';
+import { storageIdOf } from '../lab/lab.ts';
 
 export const dutyKinds = ['bind', 'leave', 'readmit', 'promote'] as const;
 export type DutyKind = (typeof dutyKinds)[number];

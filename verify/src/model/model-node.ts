@@ -11,7 +11,7 @@ import type {
   Write,
 } from '@gaios/core';
 import type { GroupMeta, LogRecord } from '@gaios/sm-base';
-import type { Letter } from '@gaios/testkit';
+import type { Letter } from '../lab/lab.ts';
 
 /** The state of a node as of an instance (checkpoints.ts). */
 export interface ModelCheckpoint {

@@ -19,7 +19,8 @@ import {
   type Send,
 } from '@gaios/core';
 import { decodeBatch, SYSTEM_SM_ID, type LogRecord } from '@gaios/sm-base';
-import { storageIdOf, type Letter, LabWatch } from '@gaios/testkit';
+import { storageIdOf, type Letter } from '../lab/lab.ts';
+import { LabWatch } from '../lab/checker.ts';
 import { errorText } from '../error-text.ts';
 import { checkNode } from './check.ts';
 import {

@@ -7,7 +7,7 @@
 import { MembershipChanger, toTarget } from '@gaios/config-sm';
 import { boundStorage, decodeChange, memberOf, type Configuration } from '@gaios/core';
 import { decodeBatch } from '@gaios/sm-base';
-import { storageIdOf } from '@gaios/testkit';
+import { storageIdOf } from '../lab/lab.ts';
 import type { ModelNode } from './model-node.ts';
 import type { ModelSetup } from './setup.ts';
 

@@ -18,7 +18,7 @@
  */
 
 import { ballotNode, ballotRound, votersOf } from '@gaios/core';
-import { lifeOf, type Letter } from '@gaios/testkit';
+import { lifeOf, type Letter } from '../lab/lab.ts';
 import { describeValue } from './check.ts';
 import type { ModelNode } from './model-node.ts';
 import type { Space } from './space.ts';

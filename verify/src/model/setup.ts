@@ -20,7 +20,7 @@ import {
   type LogRecord,
 } from '@gaios/sm-base';
 import { crc32 } from 'node:zlib';
-import { storageIdOf } from '@gaios/testkit';
+import { storageIdOf } from '../lab/lab.ts';
 
 /** The core to check: the real one, or one loaded from mutated sources (mutation/loader.ts). */
 export type Core = typeof core;

@@ -6,7 +6,7 @@
  */
 
 import type { MessageKind, ReplicaState } from '@gaios/core';
-import { storageIdOf, type Letter } from '@gaios/testkit';
+import { storageIdOf, type Letter } from '../lab/lab.ts';
 import {
   chronicleKey,
   deedsOf,

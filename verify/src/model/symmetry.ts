@@ -7,7 +7,7 @@
  * If it has this choice, the worlds with exchanged nodes are expanded as well.
  */
 
-import { storageIdOf, type Letter } from '@gaios/testkit';
+import { storageIdOf, type Letter } from '../lab/lab.ts';
 import { renameChronicle } from './check.ts';
 import type { ModelNode } from './model-node.ts';
 import { copyNode } from './normal.ts';

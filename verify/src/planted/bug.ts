@@ -2,7 +2,7 @@
  * Defines a planted bug: a rule, a change of the sources that breaks it, and the tests that are expected to find it.
  */
 
-import type { ChaosOptions } from '@gaios/testkit';
+import type { ChaosOptions } from '../lab/chaos.ts';
 import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
 import type { Mistake } from '../identity/workload.ts';
 import type { NemesisName } from '../leases/nemeses.ts';
@@ -60,7 +60,7 @@ export interface BySkipModel {
 /** A fixed schedule of replicas from a file: `pnpm scenarios`. */
 export interface ByTranscript {
   readonly by: 'transcript';
-  /** File name in packages/testkit/scenarios, without its extension. */
+  /** File name in verify/scenarios, without its extension. */
   readonly name: string;
 }
 

@@ -1,6 +1,6 @@
 /** The durable machine of the workload `kv` on the platform. In half of the runs, it cannot delete its files. */
 
-import { encodeKv, KV_SM_ID, KvFile, KvMachine } from '@gaios/testkit/sim';
+import { encodeKv, KV_SM_ID, KvFile, KvMachine } from '../sim/kv/machine.ts';
 import type { Application } from '../platform/program.ts';
 import { groupIdxsOf } from '../platform/goals.ts';
 import { operate } from '../platform/operator.ts';

@@ -3,7 +3,7 @@
 import { crc32 } from 'node:zlib';
 import { SeededRandom, VirtualClock } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
-import type { SimulationReport } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import { Tally } from '../harness/run.ts';
 import { drawPlan, withJournals, type Plan } from './plan.ts';
 

@@ -9,7 +9,8 @@ import { decodeEntry, replicaOf, type Entry, type MachineReplica } from '@gaios/
 import type { Reply } from '@gaios/machine/caller';
 import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
-import { ClassVersions, RealFiles, Releases, runWithOutsiders } from '@gaios/testkit/internal';
+import { ClassVersions, RealFiles, Releases } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
 import type { Outsiders, World } from '@gaios/testkit/internal';
 import { drawScenario, SimViolation } from '@gaios/testkit/sim';
 import type {

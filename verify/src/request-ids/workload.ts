@@ -6,8 +6,10 @@
 import { CLIENTS_MAX } from '@gaios/core';
 import { GaiosError, NO_BYTES, type RequestId } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
-import { runWithOutsiders, TOO_LITTLE, violated, type Outsiders, type World } from '@gaios/testkit/internal';
-import { drawScenario, encodeKv, KV_SM_ID } from '@gaios/testkit/sim';
+import { runWithOutsiders } from '../sim/run.ts';
+import { TOO_LITTLE, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { drawScenario } from '@gaios/testkit/sim';
+import { encodeKv, KV_SM_ID } from '../sim/kv/machine.ts';
 import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { callAt } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';

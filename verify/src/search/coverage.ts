@@ -1,6 +1,7 @@
 /** What a search has covered: how much of each kind it ran, and what it never reached. */
 
-import { faultKinds, type SimulationReport } from '@gaios/testkit/sim';
+import { faultKinds } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import type { Kind } from './kinds.ts';
 import { reachedBy, situationsOf } from './situations.ts';
 

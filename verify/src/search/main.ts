@@ -2,13 +2,8 @@
 
 import { readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import {
-  parseScenario,
-  printScenario,
-  type Scenario,
-  shrink,
-  type SimulationReport,
-} from '@gaios/testkit/sim';
+import { parseScenario, printScenario, shrink, type Scenario } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import { parseArguments, usage, type Arguments } from './arguments.ts';
 import { kindOf, scenarioOf } from './kinds.ts';
 import { Search } from './search.ts';
@@ -51,7 +46,7 @@ const shrinkAndPrint = async (scenario: Scenario, workload: WorkloadName): Promi
   const small = await shrink(scenario, trial, workload === 'hours' ? { trialsMax: LONG_TRIALS_MAX } : {});
   say(
     workload === 'kv'
-      ? `a smaller run that fails the same check; check it in under packages/testkit/scenarios/sim, replay it with pnpm sim --scenario:`
+      ? `a smaller run that fails the same check; check it in under verify/scenarios/sim, replay it with pnpm sim --scenario:`
       : `a smaller run that fails the same check; replay it with pnpm sim --workload ${workload} --scenario:`,
   );
   say(printScenario(small));

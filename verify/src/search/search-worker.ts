@@ -1,6 +1,6 @@
 /** The worker process of a search. It runs one seed after the other, as ordered by its parent. */
 
-import type { SimulationReport } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import { kindOf, scenarioOf, type Order } from './kinds.ts';
 import { runChecked } from './workloads.ts';
 

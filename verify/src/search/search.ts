@@ -1,7 +1,7 @@
 /** Runs many seeds on worker processes. Each worker takes another seed when it has finished one. */
 
 import { fork, type ChildProcess } from 'node:child_process';
-import type { SimulationReport } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import { Coverage } from './coverage.ts';
 import { kindOf, kinds, type Order } from './kinds.ts';
 import { SEARCH_WORKER, type WorkerAnswer } from './search-worker.ts';

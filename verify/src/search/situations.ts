@@ -1,6 +1,6 @@
 /** The rare situations that runs should reach. A search that has never reached one proves nothing about it. */
 
-import type { SimulationReport } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 import { callbackSituations } from '../callbacks/workload.ts';
 import { mistakeNames } from '../identity/workload.ts';
 import { callerKinds, orderFaults } from '../order/workload.ts';

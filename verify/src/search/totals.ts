@@ -1,6 +1,7 @@
 /** The combined results of many runs. */
 
-import type { FaultKind, SimulationReport } from '@gaios/testkit/sim';
+import type { FaultKind } from '@gaios/testkit/sim';
+import type { SimulationReport } from '../sim/run.ts';
 
 export class Totals {
   runs = 0;

@@ -1,7 +1,8 @@
 /** What the clients of `pnpm sim` can do. */
 
-import { drawScenario, runScenario } from '@gaios/testkit/sim';
-import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
+import { drawScenario } from '@gaios/testkit/sim';
+import { runScenario, type SimulationReport } from '../sim/run.ts';
+import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { archiving, drawArchiveScenario, type Resolution } from '../archive/workload.ts';
 import { drawBackupsScenario, runBackups } from '../archive/backups-workload.ts';
 import { drawBytesScenario, runBytes } from '../bytes/workload.ts';

@@ -7,14 +7,8 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
-import {
-  decodeSkips,
-  runWithOutsiders,
-  SKIPS_FILE,
-  violated,
-  type Outsiders,
-  type World,
-} from '@gaios/testkit/internal';
+import { decodeSkips, SKIPS_FILE, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import type { GivenUpHandler, MachineAdmin, Node, SkipChoices } from 'gaios';

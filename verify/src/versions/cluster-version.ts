@@ -3,13 +3,8 @@
  * checkers run throughout, so they also cover the entry at which the rules change.
  */
 
-import {
-  RollingRestarts,
-  runWithOutsiders,
-  violated,
-  type Outsiders,
-  type World,
-} from '@gaios/testkit/internal';
+import { RollingRestarts, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
 import type { RunOptions, Scenario } from '@gaios/testkit/sim';
 import { speakAsLastRelease } from '../harness/last-release.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';

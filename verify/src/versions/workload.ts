@@ -6,13 +6,8 @@
 
 import { GaiosError, type ExecuteContext } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
-import {
-  RollingRestarts,
-  runWithOutsiders,
-  violated,
-  type Outsiders,
-  type World,
-} from '@gaios/testkit/internal';
+import { RollingRestarts, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { runWithOutsiders } from '../sim/run.ts';
 import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';

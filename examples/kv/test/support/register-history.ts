@@ -5,7 +5,7 @@
  * explodes.)
  */
 
-import { checkLinearizable, type HistoryEntry, type Linearizability, type Model } from '@gaios/testkit/sim';
+import { checkLinearizable, type HistoryEntry, type Linearizability, type Model } from '../../../../verify/src/sim/checkers/linearizability.ts';
 
 export interface RegisterCall {
   /** The written value. Undefined for a read. */

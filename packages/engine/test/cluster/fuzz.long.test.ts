@@ -14,7 +14,8 @@ import {
   type ReplicaState,
 } from '@gaios/core';
 import { decodePayload, encodePayload, WireError } from '@gaios/proto';
-import { Lab, SeededRandom, type Letter } from '@gaios/testkit';
+import { Lab, type Letter } from '../../../../verify/src/lab/lab.ts';
+import { SeededRandom } from '@gaios/testkit';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { frameTypes, FrameReceiver, sealFrame } from '@gaios/transport-ws';
 import type { TransportHandlers } from '@gaios/sm-base';

@@ -1,7 +1,8 @@
 /** Calls that wait for the proposal aligner, in the simulator. Drawn scenarios have too few groups to make a call wait there. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { drawScenario, runScenario } from '@gaios/testkit/sim';
+import { drawScenario } from '@gaios/testkit/sim';
+import { runScenario } from '../../../../verify/src/sim/run.ts';
 import { share } from '../../../../test/support/share.ts';
 import { ProposalAligner } from '../../src/requests/proposal-aligner.ts';
 

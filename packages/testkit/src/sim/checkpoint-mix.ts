@@ -5,8 +5,20 @@
 
 import type { OptionName } from 'gaios';
 import type { SeededRandom } from '../ports/seeded-random.ts';
-import type { CheckpointKind, CheckpointPlan } from './workload/kv-checkpoints.ts';
 import type { Shape } from './cluster/shape.ts';
+
+/** `plain` offers no checkpoints, so its group keeps its whole log. */
+export type CheckpointKind = 'snapshot' | 'files' | 'replay' | 'plain';
+
+/** The key-value machines of a run with checkpoints. Runs of other machines draw a plan too, and ignore it. */
+export interface CheckpointPlan {
+  /** The machines of groups 0, 1, … in turn. Each group has the same number. */
+  readonly machines: readonly (readonly CheckpointKind[])[];
+  /** Padding that each checkpoint contains in addition to the state. */
+  readonly padBytes: number;
+  /** A state that outlives its process is saved when this many instances are new. */
+  readonly every: number;
+}
 
 export interface CheckpointDraw {
   /** Whether a run of the default mix makes checkpoints. */

@@ -6,14 +6,21 @@
  */
 
 import { BusyLog, type LogEnd } from './busy-log.ts';
-import { FinalCheckpointChecks } from './final-checkpoint-checks.ts';
 import { violated } from './checkers/violation.ts';
 import type { Clients } from './cluster/clients.ts';
 import type { Phase } from './cluster/phase.ts';
-import type { CheckpointPlan } from './workload/kv-checkpoints.ts';
 import type { SimNode } from './cluster/sim-node.ts';
 import { statusLines } from './cluster/status-lines.ts';
 import type { World } from './world.ts';
+
+/** A last step, in which all replicas take a checkpoint. */
+export interface LastCheckpoints {
+  begin(): void;
+  isDone(): boolean;
+  complaint(): string;
+  /** @throws SimViolation */
+  check(): void;
+}
 
 interface LastProposal {
   /** The process to which the proposal was made. */
@@ -36,8 +43,7 @@ export class FinalChecks {
   readonly #seen = new Map<string, { readonly chosenUpTo: number; readonly sinceMs: number }>();
   /** Last proposals that have not succeeded yet, by `node/group`. */
   readonly #wanted = new Map<string, LastProposal>();
-  /** Set in runs with checkpoints of the simulator's own machines. */
-  readonly #checkpoints: FinalCheckpointChecks | undefined;
+  readonly #checkpoints: LastCheckpoints | undefined;
   readonly #keepsWriting: boolean;
   readonly #beganMs: number;
   /** The busy log of each group, since the last look at which the replicas were equal or something else was open. */
@@ -48,12 +54,12 @@ export class FinalChecks {
   #askedMs = -Infinity;
   #takesCheckpoints = false;
 
-  constructor(world: World, clients: Clients, plan?: CheckpointPlan, keepsWriting = false) {
+  constructor(world: World, clients: Clients, checkpoints?: LastCheckpoints, keepsWriting = false) {
     this.#keepsWriting = keepsWriting;
     this.#world = world;
     this.#beganMs = world.nowMs;
     this.#clients = clients;
-    this.#checkpoints = plan && new FinalCheckpointChecks(world, plan);
+    this.#checkpoints = checkpoints;
     this.#groups = Array.from({ length: world.groupCount }, (_, groupIdx) => groupIdx);
   }
 

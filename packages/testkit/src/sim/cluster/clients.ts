@@ -197,7 +197,7 @@ export class Clients {
     watcher.tell(nodeId, `client proposes #${id} to group ${groupIdx}`);
     const { lives: boot } = at;
     watcher.check(() => watcher.calls.began({ id, groupIdx, nodeId, boot, values: values.map(textOfValue) }));
-    for (const value of values) watcher.time?.proposed(groupIdx, textOfValue(value));
+    for (const value of values) watcher.observer?.proposed(groupIdx, value);
     const options = this.#callOptions(planned);
     const single = values.length === 1 && values[0] !== undefined ? values[0] : undefined;
     const proposed: Promise<ProposeResult[]> =
@@ -277,7 +277,7 @@ export class Clients {
       // The disk has nothing of the group yet. The node has to learn from its directory or its peers that it is a member.
       const isNew =
         (code === 'UNKNOWN_GROUP' ||
-          (code === 'NOT_A_MEMBER' && watcher.joins.isToldOutside({ nodeId, life }, groupIdx))) &&
+          (code === 'NOT_A_MEMBER' && watcher.observer?.isToldOutside({ nodeId, life }, groupIdx) !== false)) &&
         log?.chosenUpTo(nodeId, disk.storageId) === 0;
       // The directory has taken the group from this node, or is just giving it back.
       const isMoved =

@@ -53,11 +53,6 @@ interface Part {
   readonly ended: ChangePlan['ended'];
 }
 
-/**
- * How late a call may end in true time, ms. The clocks of nodes run at other rates, and calls wait while a process is
- * paused.
- */
-const LATE_MS = 60_000;
 /** How often a removal is repeated, and the time limit of each call, ms. */
 const REPEAT_MS = 3_000;
 
@@ -79,7 +74,7 @@ export class Operator {
     for (const [id, { process, release }] of this.#open) {
       if (process?.isDead === false) continue;
       this.#open.delete(id);
-      this.#parts.watcher.changes.orphaned(id);
+      this.#parts.watcher.observer?.changeEnded(id);
       release();
     }
     return this.#open.size;
@@ -150,12 +145,12 @@ export class Operator {
     node.boot();
   }
 
-  /** Checks whether calls are late. */
+  /** Tells the observer which calls still wait. */
   look(): void {
     const { watcher } = this.#parts;
     if (this.open === 0) return;
     for (const { id, at } of this.#open.values()) {
-      if (at.isSound) watcher.check(() => watcher.changes.late(id, watcher.nowMs));
+      if (at.isSound) watcher.observe((observer) => observer.changeWaits(id));
     }
   }
 
@@ -178,7 +173,7 @@ export class Operator {
 
   #begin({ operation, at, options, way, ended }: ChangePlan, groupIdx: number, node: Node): Part {
     const { roster, watcher } = this.#parts;
-    const { nodeId, life, disk, process } = at;
+    const { nodeId, process } = at;
     const { members = [] } = at.membership(groupIdx) ?? {};
     const wanted = [members, roster.configuration(groupIdx).members].map((each) =>
       roster.want(
@@ -208,23 +203,8 @@ export class Operator {
       nodeId,
       `change #${id} of group ${groupIdx}: ${JSON.stringify(operation)} ${JSON.stringify({ ...options, signal: undefined })}`,
     );
-    watcher.readmissions.requested(disk, groupIdx);
-    if (options.force === true) watcher.joins.forced(disk, groupIdx);
-    const { nowMs } = watcher;
-    watcher.check(() =>
-      watcher.changes.began({
-        id,
-        groupIdx,
-        operation,
-        nodeId,
-        life,
-        storageId: disk.storageId,
-        boot: disk.boot,
-        calledMs: nowMs,
-        isPart: way === 'changeAllGroups',
-        limitMs: nowMs + (options.timeoutMs ?? 0) + LATE_MS,
-      }),
-    );
+    const isPart = way === 'changeAllGroups';
+    watcher.observe((observer) => observer.changeAsked(at, { id, groupIdx, operation, options, isPart }));
     return part;
   }
 
@@ -233,7 +213,7 @@ export class Operator {
     if (part === undefined || !this.#closes(part)) return;
     this.counts.done++;
     watcher.tell(part.at.nodeId, `change #${part.id} is done: version ${version}, ${steps.join(', ')}`);
-    watcher.check(() => watcher.changes.ended(part.id, { kind: 'ok', version, members }));
+    watcher.observe((observer) => observer.changeEnded(part.id, { kind: 'ok', version, members }));
     part.ended?.(true);
     const stay = members.map(({ nodeId }) => nodeId);
     for (const nodeId of part.members) if (!stay.includes(nodeId)) this.#release(nodeId);
@@ -251,8 +231,8 @@ export class Operator {
     watcher.tell(part.at.nodeId, `change #${part.id}: ${code}`);
     // The directory has taken the group from this node while the call waited.
     const isMoved = code === 'UNKNOWN_GROUP' && part.at.position(part.groupIdx) === undefined;
-    watcher.check(() =>
-      watcher.changes.ended(part.id, { kind: 'failed', code: isMoved ? 'NOT_A_MEMBER' : code, done }),
+    watcher.observe((observer) =>
+      observer.changeEnded(part.id, { kind: 'failed', code: isMoved ? 'NOT_A_MEMBER' : code, done }),
     );
     part.ended?.(false);
   }

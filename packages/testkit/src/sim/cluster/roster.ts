@@ -6,7 +6,7 @@
 
 import { boundStorage, votersOf, type Configuration } from '@gaios/core';
 import type { NodeAddress } from 'gaios';
-import type { LogChecker } from '../checkers/log.ts';
+import type { ChosenLog } from './chosen-log.ts';
 import type { SimNode } from './sim-node.ts';
 
 /** The voters of one side of a configuration. */
@@ -31,7 +31,7 @@ export const votersIn = (members: readonly NodeAddress[]): number[] =>
   members.filter(({ role = 'voter' }) => role === 'voter').map(({ nodeId }) => nodeId);
 
 export interface RosterParts {
-  readonly logs: readonly LogChecker[];
+  readonly logs: readonly ChosenLog[];
   readonly nodes: readonly SimNode[];
   /** Whether the operator moves replicas. */
   readonly moves: boolean;
@@ -52,7 +52,7 @@ export class Roster {
   /** The latest configuration that is known to be chosen. */
   configuration(groupIdx: number): Configuration {
     const { logs } = this.#parts;
-    return (logs[groupIdx] as LogChecker).configuration;
+    return (logs[groupIdx] as ChosenLog).configuration;
   }
 
   /** Whether every group has a log. */

@@ -1,11 +1,10 @@
 /**
- * The simulated world as a fault sees it. Users reach these types through `faultAtlas`, so a member must never be removed
- * or changed. The simulator's classes implement them, and document the members. Whatever else those classes have,
- * including their constructors, is free to change. Add a member here only if a fault needs it.
+ * The simulated world as a fault sees it. The simulator's classes implement these interfaces, and document the members.
+ * Add a member here only if a fault needs it.
  */
 
 import type { Configuration } from '@gaios/core';
-import type { Clock, FileSystem, GroupWrite, Logger, Slices, StateMachine } from '@gaios/sm-base';
+import type { Clock, FileSystem, Slices, StateMachine } from '@gaios/sm-base';
 import type {
   ChangeOptions,
   ClientListener,
@@ -22,9 +21,8 @@ import type { MemoryVolume } from '../../ports/memory-files.ts';
 import type { LinkBehaviour } from '../../ports/memory-transport.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
-import type { Shipper } from '../checkers/shipping.ts';
 import type { ChangeCounts } from '../cluster/operator.ts';
-import type { KvFile } from '../workload/kv-state.ts';
+import type { KeptState } from '../machine/disk.ts';
 
 export type Undo = () => void;
 
@@ -55,6 +53,8 @@ export interface FaultyWorld {
   readonly operator: ChangeRequests;
   /** Set in runs with `moves`. */
   readonly mover: MoveRequests | undefined;
+  /** Whether the `execute` of this machine changes only memory, so that a fault may make it throw. */
+  mayThrow(machine: StateMachine): boolean;
   /** Lets a node move a slot that clients use. `choice` decides the slot and its destination. False if none can move. */
   moveSlot(nodeId: number, choice: number, pauseMs: number): boolean;
   /**
@@ -164,10 +164,9 @@ export interface FaultyDisk extends MemoryDisk {
   slowness: number;
   fileFailures: number;
   volume: MemoryVolume | undefined;
-  readonly kept: Map<string, KvFile>;
+  readonly kept: Map<string, KeptState>;
   readonly databases: Map<string, FaultyDatabase>;
   readonly hasDamagedFiles: boolean;
-  keep(name: string, make: () => KvFile): KvFile;
   checkpoints(groupIdx: number): number[];
   loseFiles(): void;
   damageFile(path: string, position: number): boolean;
@@ -233,7 +232,6 @@ interface RecordedMachine extends StateMachine {
 }
 
 type Excuse = 'chunks' | 'damage' | 'files' | 'fork' | 'machines' | 'pages' | 'purge';
-type SeenNode = Shipper & { readonly disk: Pick<FaultyDisk, 'checkpoints' | 'isDamaged' | 'storageId'> };
 
 interface CheckpointChecks {
   isOn: boolean;
@@ -242,9 +240,6 @@ interface CheckpointChecks {
     give(kind: Excuse, nodeId: number, groupIdx?: number): void;
     has(kind: Excuse, nodeIds: readonly number[], groupIdx: number): boolean;
   };
-  started(node: SeenNode, running: Node): void;
-  cleaning(node: SeenNode, write: GroupWrite): void;
-  loggerOf(node: SeenNode): Logger;
 }
 
 // Membership
@@ -295,9 +290,10 @@ interface ChangeRequests {
   look(): void;
 }
 
-interface MoveRequests {
+export interface MoveRequests {
   readonly open: string[];
   votersOf(groupIdx: number): NodeIds;
   move(groupIdx: number, voters: NodeIds, timeoutMs: number): void;
   finish(): void;
+  giveUp(): void;
 }

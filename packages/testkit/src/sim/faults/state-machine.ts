@@ -1,12 +1,7 @@
 /** Faults of the users' state machines. */
 
-import { FilesKv, ReplayKv, SnapshotKv } from '../workload/kv-checkpoints.ts';
-import { KvMachine } from '../workload/kv-machine.ts';
 import { drawing, restart, someNodes, type FaultRow } from './fault.ts';
 import type { FaultyNode, FaultyWorld } from './faulty-world.ts';
-
-/** The simulator's own machines, whose `execute` changes only memory. */
-const IN_MEMORY = [KvMachine, SnapshotKv, FilesKv, ReplayKv];
 
 /** How often the operator reads the status of a node whose machine has thrown. */
 const LOOK_MS = 200;
@@ -55,7 +50,7 @@ export const machineFaults = {
         const { process, checkpoints } = node;
         const machines = [...checkpoints.witnesses.values()]
           .flat()
-          .filter(({ inner }) => IN_MEMORY.some((Class) => inner instanceof Class));
+          .filter(({ inner }) => world.mayThrow(inner));
         for (const machine of machines) machine.throwsLeft = amount;
         const isRecovering = (): boolean =>
           process?.isDead === false && machines.some((machine) => machine.isRecovering);

@@ -10,9 +10,13 @@ import { MemoryVolume } from '../../ports/memory-files.ts';
 import { MemoryDisk, type CommitFault, type UnderWay } from '../../ports/memory-disk.ts';
 import type { MemoryLogStorage } from '../../ports/memory-storage.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
-import type { KvFile } from '../workload/kv-state.ts';
 import type { DatabaseFolder } from './database-folder.ts';
 import type { Process } from './process.ts';
+
+/** What a machine keeps on a disk, beyond the end of its process. */
+export interface KeptState {
+  copy(): KeptState;
+}
 
 export class SimDisk extends MemoryDisk {
   /** The error code with which every commit fails, if one is set. */
@@ -28,7 +32,7 @@ export class SimDisk extends MemoryDisk {
    */
   readonly #damagedFiles = new Map<string, unknown>();
   /** State that machines keep beyond the life of their process, by group and machine. */
-  readonly kept = new Map<string, KvFile>();
+  readonly kept = new Map<string, KeptState>();
   /** The same for machines on SQLite. */
   readonly databases = new Map<string, DatabaseFolder>();
   /** Called when a process has deleted a checkpoint, under whatever name. */
@@ -91,8 +95,8 @@ export class SimDisk extends MemoryDisk {
     this.#damagedFiles.clear();
   }
 
-  keep(name: string, make: () => KvFile): KvFile {
-    const file = this.kept.get(name) ?? make();
+  keep<State extends KeptState>(name: string, make: () => State): State {
+    const file = (this.kept.get(name) as State | undefined) ?? make();
     this.kept.set(name, file);
     return file;
   }

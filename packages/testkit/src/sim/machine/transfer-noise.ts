@@ -3,9 +3,10 @@
  * duplicated, delayed or changed, or the process dies at the n-th message.
  */
 
-import { decodePayload, encodePayload } from '@gaios/proto';
+import { decodePayload, encodePayload, type PeerPayload } from '@gaios/proto';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
-import type { CheckpointMessage } from '../checkers/shipping.ts';
+
+export type CheckpointMessage = Extract<PeerPayload, { readonly kind: 'checkpoint' }>['message'];
 
 /** The probability of each disturbance. */
 export interface NoiseRates {

@@ -2,7 +2,7 @@
 
 import { boundStorage, isInitial, type Configuration } from '@gaios/core';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
-import type { LogChecker } from '../checkers/log.ts';
+import type { ChosenLog } from '../cluster/chosen-log.ts';
 import { votersIn } from '../cluster/roster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { World } from './world.ts';
@@ -36,7 +36,7 @@ export const chooseMajority = ({ nodes, watcher }: World, random: SeededRandom):
  * Whether the nodes are a majority of every group. If none of them knows that a change of the members is chosen, they
  * must also be a majority of the members before it, since only those can find that out.
  */
-export const isMajority = (logs: readonly LogChecker[], nodes: readonly SimNode[]): boolean =>
+export const isMajority = (logs: readonly ChosenLog[], nodes: readonly SimNode[]): boolean =>
   logs.every((log) => {
     const known = Math.max(0, ...nodes.map((node) => chosenUpTo(log, node)));
     const earlier = log.applied.filter(({ after }) => after.version > known).map(({ before }) => before);
@@ -45,7 +45,7 @@ export const isMajority = (logs: readonly LogChecker[], nodes: readonly SimNode[
     return isQuorum(log.configuration, nodes) && earlier.every((each) => isQuorum(each, holders));
   });
 
-const chosenUpTo = (log: LogChecker, { nodeId, disk }: SimNode): number =>
+const chosenUpTo = (log: ChosenLog, { nodeId, disk }: SimNode): number =>
   log.chosenUpTo(nodeId, disk.storageId);
 
 const isQuorum = (configuration: Configuration, nodes: readonly SimNode[]): boolean => {

@@ -5,7 +5,7 @@
  */
 
 import { SeededRandom } from '../../ports/seeded-random.ts';
-import { leaderlessLimitMs } from '../checkers/leadership.ts';
+import { leaderlessLimitMs } from '../cluster/pace.ts';
 import { violated } from '../checkers/violation.ts';
 import type { PlannedOperation } from '../cluster/clients.ts';
 import type { SimNode } from '../cluster/sim-node.ts';

@@ -1,7 +1,6 @@
 /** The parts of the simulated world that the phase of the majority uses. */
 
-import type { Pace } from '../checkers/leadership.ts';
-import type { Mover } from '../cluster/mover.ts';
+import type { Pace } from '../cluster/pace.ts';
 import type { Operator } from '../cluster/operator.ts';
 import type { Roster } from '../cluster/roster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -14,7 +13,6 @@ export interface World extends FaultyWorld {
   node(nodeId: number): SimNode;
   readonly roster: Roster;
   readonly operator: Operator;
-  readonly mover: Mover | undefined;
   readonly watcher: Watcher;
   readonly pace: Pace;
   readonly sendRate: number;

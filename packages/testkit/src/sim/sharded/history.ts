@@ -2,7 +2,7 @@
 
 import { OfflineState, type SlotRow, type SlotTable } from '@gaios/engine/internal';
 import type { LoggedOperation } from '@gaios/sm-base/internal';
-import type { LogChecker } from '../checkers/log.ts';
+import type { ChosenLog } from '../cluster/chosen-log.ts';
 import { violated } from '../checkers/violation.ts';
 
 export type Operation = LoggedOperation & { readonly smId: number };
@@ -20,7 +20,7 @@ export interface Instance {
 /** The instances of each group up to some point, by `groupIdx`. */
 export type Cut = readonly (readonly Instance[])[];
 
-export const historyOf = (logs: readonly LogChecker[], smIds: readonly number[]): Cut =>
+export const historyOf = (logs: readonly ChosenLog[], smIds: readonly number[]): Cut =>
   logs.map((log, groupIdx) => {
     const state = new OfflineState(groupIdx, 0);
     return Array.from({ length: log.length }, (_, at) => {

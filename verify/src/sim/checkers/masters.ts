@@ -1,0 +1,34 @@
+/**
+ * Checks what nodes are told about masters (docs/master.md). A process must be told each version at most once and in
+ * order, and all processes must be told the same.
+ */
+
+import { violated } from '@gaios/testkit/internal';
+
+export class Masters {
+  /** The master of each version, by group and version. */
+  readonly #known = new Map<string, number>();
+  /** The last version that each process was told, by life and group. */
+  readonly #told = new Map<string, number>();
+
+  /** Forgets what the process was told. A group that merely returns to a process must not repeat a version. */
+  dropped(life: string, groupIdx: number): void {
+    this.#told.delete(`${life}/${groupIdx}`);
+  }
+
+  told(life: string, groupIdx: number, node: number, version: number): void {
+    const last = this.#told.get(`${life}/${groupIdx}`) ?? 0;
+    if (version <= last) {
+      violated('masters', `${life} is told version ${version} of group ${groupIdx} after ${last}`);
+    }
+    this.#told.set(`${life}/${groupIdx}`, version);
+    const known = this.#known.get(`${groupIdx}/${version}`) ?? node;
+    this.#known.set(`${groupIdx}/${version}`, known);
+    if (known !== node) {
+      violated(
+        'masters',
+        `version ${version} of group ${groupIdx} names node ${known}, but also node ${node}`,
+      );
+    }
+  }
+}

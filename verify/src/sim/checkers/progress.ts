@@ -1,0 +1,40 @@
+/**
+ * Checks what nodes report about themselves. Within one life, a node must never go back in what it has promised,
+ * learned or executed.
+ */
+
+import type { GroupStatus } from 'gaios';
+import { violated } from '@gaios/testkit/internal';
+
+const rising = ['ballot', 'chosenUpTo', 'executedUpTo', 'minChosen'] as const;
+
+export type GroupProgress = Pick<GroupStatus, 'groupIdx' | (typeof rising)[number]>;
+
+export class Progress {
+  readonly #last = new Map<string, GroupProgress>();
+
+  /** The process has deleted its replica of the group. A later one begins anew. */
+  dropped(life: string, groupIdx: number): void {
+    this.#last.delete(`${life}/${groupIdx}`);
+  }
+
+  /** `life` identifies one process. */
+  seen(life: string, groups: readonly GroupProgress[]): void {
+    for (const now of groups) {
+      const key = `${life}/${now.groupIdx}`;
+      const last = this.#last.get(key);
+      this.#last.set(key, now);
+      if (last === undefined) continue;
+      for (const what of rising) {
+        if (now[what] >= last[what]) continue;
+        violated('progress', `${what} of ${key} goes back from ${last[what]} to ${now[what]}`);
+      }
+      if (now.executedUpTo > now.chosenUpTo) {
+        violated(
+          'progress',
+          `${key} has executed up to ${now.executedUpTo}, but only ${now.chosenUpTo} are chosen`,
+        );
+      }
+    }
+  }
+}
