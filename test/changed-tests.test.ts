@@ -1,11 +1,11 @@
 /** What `npm run test:changed` selects, in small repositories. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { selectionLines, selectTests } from '../scripts/changed-tests.mjs';
+import { selectionLines, selectTests, TESTED_IN } from '../scripts/changed-tests.mjs';
 import { root } from '../scripts/workspace.mjs';
 import { needs } from './support/needs.ts';
 
@@ -58,12 +58,41 @@ needs('git')('uncommitted and untracked files select the tests of their folders,
   createRepository();
   write('packages/core/src/a.ts');
   write('test/install/né.test.ts');
+  write('test/install/helper.ts');
   expect(selectTests(folder)).toMatchObject({
     folders: ['packages/core', 'test/install'],
     guards: [...GUARDS, 'test/install/né.test.ts'],
     quick: ['packages/core/src/a.test.ts'],
     long: ['packages/core/test/a.long.test.ts', 'test/install/c.long.test.ts'],
   });
+});
+
+needs('git')('a change in a subfolder selects the tests of its subject, if there are any', () => {
+  const selectedBy = (path: string): string[] => {
+    write(`packages/engine/${path}`);
+    const { folders, quick, long } = selectTests(folder);
+    git('reset', '--hard');
+    git('clean', '--force', '-d');
+    return [...folders, ...quick, ...long].map((file) => file.replace('packages/engine/', ''));
+  };
+  const tests = ['src/peers/a.test.ts', 'test/b.test.ts', 'test/space/c.test.ts', 'test/d.long.test.ts', 'test/peers/e.long.test.ts'];
+  const [beside, general, importing, , named] = tests;
+  for (const path of tests) write(`packages/engine/${path}`, '');
+  write(`packages/engine/${importing}`, "import { x } from '../../src/peers/x.ts';");
+  createRepository();
+  expect(selectedBy('src/peers/deep/y.ts')).toEqual(['src/peers', beside, general, importing, named]);
+  expect(selectedBy('src/links/y.ts')).toEqual(['src/links', general, named]);
+  expect(selectedBy('test/space/helper.ts')).toEqual(['test/space', general, importing]);
+  expect(selectedBy(named)).toEqual([named, named]);
+  for (const path of ['src/index.ts', 'src/untested/y.ts', 'test/helper.ts', 'package.json'])
+    expect(selectedBy(path)).toEqual(['packages/engine', ...tests]);
+});
+
+test('the subfolders in TESTED_IN exist', () => {
+  const paths = Object.entries(TESTED_IN).flatMap(([name, rows]) =>
+    Object.entries(rows).flatMap(([source, tests]) => [`${name}/src/${source}`, ...tests.map((each) => `${name}/test/${each}`)]),
+  );
+  expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
 
 needs('git')('a move changes both folders, and a deleted test does not run', () => {
@@ -108,7 +137,7 @@ test('the selection is printed with its time', () => {
   const selection = { commit: 'abc', folders: ['verify'], guards: GUARDS, quick: [], long: ['a', 'b'] };
   const rows = ['a', 'b', 'c'].map((file) => ({ file, seconds: 90 }));
   expect(selectionLines(selection, rows)).toEqual([
-    'These folders differ from abc: verify',
+    'These differ from abc: verify',
     expect.any(String),
     '  guards: 3, about 5 s of CPU time',
     '  quick tests: none',
