@@ -269,8 +269,9 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     '.': ['base', 'folder', 'journal', 'tables', 'engine', 'backend'],
   },
   'packages/testkit/src': {
+    util: [],
     ports: [],
-    conformance: ['ports'],
+    conformance: ['util', 'ports'],
     platform: ['ports'],
     'sim/checkers': [],
     'sim/workload': ['ports', 'sim/checkers'],
@@ -282,6 +283,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     unit: ['ports', 'sim/typed'],
     'sim/typed': ['ports', 'conformance', 'sim/checkers', 'sim/machine', 'sim/cluster'],
     sim: [
+      'util',
       'ports',
       'conformance',
       'sim/checkers',
@@ -294,6 +296,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'sim/typed',
     ],
     '.': [
+      'util',
       'unit',
       'platform',
       'ports',

@@ -1,7 +1,8 @@
 /** The options of `TestCluster` and of its methods. */
 
 import type { StateMachine } from '@gaios/sm-base';
-import type { ClientsOptions, NodeAddress, NodeOptions } from 'gaios';
+import { optionRows, type ClientsOptions, type NodeAddress, type NodeOptions } from 'gaios';
+import { checkNames, type OptionNames } from './util/options.ts';
 
 export interface TestClusterOptions {
   /** Determines every random choice. Default 1. */
@@ -82,3 +83,19 @@ export interface RollOutOptions extends Pick<
   /** Whether each new node gets the data folder of an old one, as in a StatefulSet. Default false. */
   readonly keepDisks?: boolean;
 }
+
+const OF_IMAGE = { machines: true, stateMachines: true, threads: true, groupCount: true, node: true } as const;
+const OF_ROLLOUT: OptionNames<RollOutOptions> = { keepDisks: true, ...OF_IMAGE };
+const OF_CLUSTER: OptionNames<TestClusterOptions> = { seed: true, voters: true, learners: true, discover: true, ...OF_IMAGE, onMasterChange: true, onMembershipChange: true, diskMs: true, clients: true };
+const OF_NODE: OptionNames<NonNullable<TestClusterOptions['node']>> = { placement: true, performers: true, holdUpgrades: true, tuning: true, timeoutMs: true, logger: true, metrics: true, changeValueBeforePropose: true, largeValueMode: true, leaseReads: true, balanceMasters: true, masterPriority: true, useMaster: true, groupKinds: true, checkpoints: true, useCheckpointReplayer: true };
+
+const adviceOn = (name: string): string | undefined => {
+  if (Object.hasOwn(OF_NODE, name)) return `Pass it as \`node: { ${name} }\``;
+  return Object.hasOwn(optionRows, name) ? `Pass it as \`node: { tuning: { ${name} } }\`` : undefined;
+};
+
+/** Each node checks what is in `node` and in `clients`. @throws GaiosError INVALID_ARGUMENT */
+export const checkClusterOptions = (options: TestClusterOptions): void => checkNames('a TestCluster', options, OF_CLUSTER, adviceOn);
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const checkRollOutOptions = (options: RollOutOptions): void => checkNames('`rollOut`', options, OF_ROLLOUT, adviceOn);

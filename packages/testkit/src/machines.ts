@@ -10,6 +10,7 @@ import { groupsOf } from './sim/typed/objects.ts';
 import type { SimulatedClass } from './sim/typed/options.ts';
 import { Replicas } from './unit/replicas.ts';
 import { serviceOf } from './unit/service.ts';
+import { checkNames, type OptionNames } from './util/options.ts';
 
 export interface TestMachinesOptions {
   /** The time at the start, in ms since 1970. Default: the beginning of 2030, UTC. */
@@ -19,6 +20,8 @@ export interface TestMachinesOptions {
   /** Default: the highest `static groups` of the classes, or else 1. */
   readonly groupCount?: number;
 }
+
+const OPTIONS: OptionNames<TestMachinesOptions> = { nowMs: true, seed: true, groupCount: true };
 
 /** An entry of an outbox. The test takes the place of its performer. */
 export interface PendingEffect<Payload = unknown, Result = unknown> {
@@ -65,10 +68,8 @@ export class TestMachines {
     const bySmId = new Map(classes.map((each: ReleasedClass) => [smIdOf(each), each]));
     if (bySmId.size < classes.length) throw invalid('two of the classes have the same smId');
     const groups = groupsOf(classes as SimulatedClass[]);
-    const { nowMs = Date.UTC(2030, 0), seed = 1, groupCount = groups, ...others } = options;
-    const [other] = Object.keys(others);
-    if (other !== undefined)
-      throw invalid(`${other} is not an option; the options are nowMs, seed and groupCount`);
+    checkNames('TestMachines', options, OPTIONS);
+    const { nowMs = Date.UTC(2030, 0), seed = 1, groupCount = groups } = options;
     checkCounts({ nowMs, seed, groupCount });
     const replicas = (this.#replicas = new Replicas(bySmId, { nowMs, seed, groupCount }));
     this.#handles = new Handles({

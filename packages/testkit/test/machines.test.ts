@@ -213,7 +213,7 @@ test('mistakes in a test are named', () => {
   for (const classes of [Spin, [], [new Spin()], [undefined]])
     expect(() => start(classes)).toThrow('an array of classes');
   expect(() => start([Spin, class extends Spin {}])).toThrow('the same smId');
-  expect(() => start([Spin], { now: 1 })).toThrow('now is not an option');
+  expect(() => start([Spin], { now: 1 })).toThrow('has no option `now`');
   expect(() => start([Spin], { nowMs: new Date() })).toThrow('nowMs must be an integer');
   expect(() => start([Spin]).advance(-1)).toThrow('ms must be an integer');
   expect(() => start([Spin]).machine(7)).toThrow('pass the class of machine 7');

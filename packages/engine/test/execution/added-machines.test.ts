@@ -160,7 +160,7 @@ test.each([
   'calls right after a late addStateMachine wait until the machine has its state from %s',
   async (_, isSaved) => {
     cluster = await TestCluster.start({
-      nodes: 1,
+      voters: 1,
       stateMachines: () => [new LogMachine(), new LogMachine(8)],
     });
     for (const smId of [LOG, 8]) await cluster.complete(cluster.node(1).propose(0, text('early'), smId));
@@ -182,7 +182,7 @@ test.each([
 );
 
 test('a machine whose load fails is not said to fail at an operation', async () => {
-  cluster = await TestCluster.start({ nodes: 1, stateMachines: () => [new LogMachine()] });
+  cluster = await TestCluster.start({ voters: 1, stateMachines: () => [new LogMachine()] });
   await cluster.complete(cluster.node(1).propose(0, text('early'), LOG));
   await cluster.complete(cluster.node(1).checkpoint(0));
   cluster.crash(1);

@@ -10,6 +10,7 @@ import { CLOSE_GROUP, GaiosError, OPEN_GROUP, type ExecuteContext, type StateMac
 import { versionOf } from '@gaios/sm-base/internal';
 import { withTraps } from './determinism-traps.ts';
 import { inTurn } from './in-turn.ts';
+import { checkNames, type OptionNames } from '../util/options.ts';
 
 export interface DeterminismOptions {
   /** Default 0. */
@@ -29,6 +30,8 @@ export interface DeterminismFacts {
   readonly first?: unknown;
   readonly second?: unknown;
 }
+
+const OPTIONS: OptionNames<DeterminismOptions> = { groupIdx: true, nowMs: true };
 
 const START_MS = Date.UTC(2026, 0, 1);
 const STEP_MS = 1000;
@@ -63,6 +66,7 @@ export const checkDeterminism = async (
   operations: readonly Uint8Array[],
   options: DeterminismOptions = {},
 ): Promise<void> => {
+  checkNames('`checkDeterminism`', options, OPTIONS);
   const machines = [await makeMachine(), await makeMachine()];
   if (machines[0] === machines[1]) {
     throw new GaiosError('INVALID_ARGUMENT', 'the factory made the same machine twice');

@@ -22,6 +22,7 @@ import { checkLoadResult, versionOf, whileReadable } from '@gaios/sm-base/intern
 import { checkDeterminism, contextFor } from './determinism.ts';
 import { inTurn } from './in-turn.ts';
 import type { TestFramework } from './storage.ts';
+import { checkNames, type OptionNames } from '../util/options.ts';
 
 export interface StateMachineFixture {
   /** Makes another empty machine. Each has its own state. */
@@ -42,6 +43,8 @@ export interface StateMachineFixture {
   readonly requestIds?: boolean;
 }
 
+const OF_FIXTURE: OptionNames<StateMachineFixture> = { make: true, dispose: true, operations: true, queries: true, requestIds: true };
+
 const GROUP = 0;
 const BATCH_SIZES = [2, 3, 7];
 
@@ -52,6 +55,7 @@ export function stateMachineConformance(
   framework: TestFramework,
   fixture: StateMachineFixture,
 ): void {
+  checkNames('`stateMachineConformance`', fixture, OF_FIXTURE);
   const test = (title: string, body: Body): void =>
     framework.it(title, async () => {
       const suite = new Suite(fixture);

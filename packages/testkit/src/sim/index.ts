@@ -37,10 +37,9 @@ export { shrink } from './shrink.ts';
 export {
   runScenario,
   simulate,
-  type RunOptions,
-  type SimulateOptions,
   type SimulationReport,
 } from './simulate.ts';
+export type { RunOptions, SimulateOptions } from './options.ts';
 export type { ChangeCounts } from './cluster/operator.ts';
 export type { Failure } from './cluster/watcher.ts';
 export type { AllGroups, ClientCall, Workload, WorkloadConsistency, WorkloadOperation } from './workload/workload.ts';
