@@ -26,6 +26,7 @@ export const ADVICE = {
   'copy that cannot rebuild': { file: identity, says: 'it then takes the place of node' },
   'voters on new disks': { file: identity, says: 'cannot get a leader, because' },
   'disk replaced': { file: identity, says: 'Do not delete them until' },
+  'moved disk replaced': { file: identity, says: 'you can bring the disk back' },
   'refused as removed': { file: identity, says: 'is removed. To add it again' },
   'binding lost': { file: binding, says: 'permanently lost its binding' },
   'removed from group 0': { file: binding, says: 'If you want to add it again' },

@@ -469,6 +469,36 @@ test.each(['gaios.marker', 'gaios.db'])(
   },
 );
 
+test('the notice about a moved folder advises adoption until the new disk is bound, and not if the old one is damaged', async () => {
+  const move = (host: number): void => {
+    snapshot(host);
+    wipe(host);
+    renameSync(folder(`snapshot-${host}`), folder(host));
+  };
+  await begin();
+  await stopAll();
+  THREE.forEach(move);
+  await bootAll();
+  const commands = THREE.map((host) => [...advised('moved disk replaced', linesOf(host)), '--yes', folder(host)]);
+  await stopAll();
+  for (const command of commands) await succeeds(command);
+  await bootAll();
+  await expectHealthy(['first']);
+
+  await stop(3);
+  move(3);
+  await boot(3);
+  await until(() => !linesOf(3).includes('disk adopt'));
+  expect(linesOf(3)).toContain('counts as lost');
+  await expectHealthy(['first']);
+
+  await stopAll();
+  writeFileSync(join(folder(2), 'gaios.db'), Buffer.alloc(8192, 1));
+  await boot(2);
+  expect(linesOf(2)).toContain('counts as lost: what it holds is damaged');
+  expect(linesOf(2)).not.toContain('disk adopt');
+});
+
 test('the only node has been moved, and has then lost its marker', async () => {
   const alone = { nodes: [at(1)], ifMoved: 'refuse' as const };
   await boot(1, alone);

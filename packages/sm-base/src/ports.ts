@@ -73,6 +73,8 @@ export interface LogStorage {
   readonly replaced?: { readonly storageId: string; readonly why: string; readonly keptIn: string };
   /** The contents of `replaced` are no longer in `keptIn`, for example after a purge. */
   readonly isReplacedDeleted?: boolean;
+  /** `replaced` was set aside only because its folder had moved, so the command `gaios disk adopt` can bring it back. */
+  readonly isReplacedAdoptable?: boolean;
   /**
    * Writes everything atomically and resolves when it is durable. `nodeRecord` replaces the node's own record. Calls
    * are applied in order. A call may be made while earlier ones are in progress, and the implementation may merge

@@ -29,7 +29,7 @@ import { dropBallastIfFull, keepBallast } from './folder/ballast.ts';
 import { folderPaths, syncPath } from './folder/files.ts';
 import { asideName, readFolderIdentity } from './folder/identity.ts';
 import type { ReplacedDisk } from './folder/identity.ts';
-import { quarantine } from './folder/quarantine.ts';
+import { quarantine, wasQuarantined } from './folder/quarantine.ts';
 import { asidePaths, setAsideFolders } from './folder/set-aside.ts';
 import { groupMax, instanceMax } from './tables/schema.ts';
 import { isShortage, shortageRetryMs } from './base/shortage.ts';
@@ -197,6 +197,10 @@ export class SqliteLogStorage implements LogStorage {
     return (
       replaced !== undefined && !existsSync(asidePaths(folderPaths(this.#folder), replaced.keptIn).folder)
     );
+  }
+
+  get isReplacedAdoptable(): boolean {
+    return this.replaced !== undefined && !wasQuarantined(this.replaced);
   }
 
   purge(): Promise<readonly string[]> {

@@ -190,13 +190,25 @@ export const NO_LOG_LINE = `this node has no data, and bootstraps no cluster, be
 
 /**
  * Reports that the data folder was found to be a copy, or to have been moved, at the start (docs/internals/protocol.md,
- * "Restored copies of a disk").
+ * "Restored copies of a disk"). `mayReturn`: the old disk is intact, and no group has bound the new one.
  */
 export const replacedLine = (
   nodeId: number,
   { storageId, why, keptIn }: NonNullable<LogStorage['replaced']>,
-): string =>
-  `disk ${storageId} counts as lost: ${why}; its contents are kept in ${keptIn}. Do not delete them until \`gaios disk check ${nodeId}\` passes. If no other node has the data, restore a backup (docs/recovery.md)`;
+  mayReturn: boolean,
+): string => {
+  const kept = `disk ${storageId} counts as lost: ${why}; its contents are kept in ${keptIn}. Do not delete them until \`gaios disk check ${nodeId}\` passes`;
+  return mayReturn
+    ? `${kept}. If they are the latest copy, and no node will run on another, you can bring the disk back: stop this node, and run \`gaios disk adopt\` on its data folder (docs/recovery.md, "Adopting a folder late")`
+    : `${kept}. If no other node has the data, restore a backup (docs/recovery.md)`;
+};
+
+/** Whether one of these groups has bound the disk, now or earlier. */
+export const wasBound = (configurations: readonly Configuration[], storageId: string): boolean =>
+  configurations.some(
+    ({ members, outgoing = [], formerDisks = [] }) =>
+      formerDisks.includes(storageId) || [...members, ...outgoing].some((each) => each.storageId === storageId),
+  );
 
 /** The other nodes first dial the address on record in the log. An outdated one delays them, and misleads new nodes. */
 export const movedLines = (
