@@ -25,8 +25,22 @@ export const TESTED_IN = {
     slots: ['execution', 'requests'],
     util: ['cluster'],
   },
-  'packages/services': { classes: ['releases'], leader: ['machines'], live: ['clients'], serving: ['clients', 'machines'], skips: ['machines', 'watchdog'] },
-  'packages/cli': { classes: ['machine'], export: ['data'], import: ['data'], member: ['admin'], recipes: ['calls'], replay: ['log'], restore: ['checkpoint'] },
+  'packages/services': {
+    classes: ['releases'],
+    leader: ['machines'],
+    live: ['clients'],
+    serving: ['clients', 'machines'],
+    skips: ['machines', 'watchdog'],
+  },
+  'packages/cli': {
+    classes: ['machine'],
+    export: ['data'],
+    import: ['data'],
+    member: ['admin'],
+    recipes: ['calls'],
+    replay: ['log'],
+    restore: ['checkpoint'],
+  },
 };
 
 /** The comparison with a commit is impossible. The message says what to do. */

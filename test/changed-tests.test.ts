@@ -75,7 +75,13 @@ needs('git')('a change in a subfolder selects the tests of its subject, if there
     git('clean', '--force', '-d');
     return [...folders, ...quick, ...long].map((file) => file.replace('packages/engine/', ''));
   };
-  const tests = ['src/peers/a.test.ts', 'test/b.test.ts', 'test/space/c.test.ts', 'test/d.long.test.ts', 'test/peers/e.long.test.ts'];
+  const tests = [
+    'src/peers/a.test.ts',
+    'test/b.test.ts',
+    'test/space/c.test.ts',
+    'test/d.long.test.ts',
+    'test/peers/e.long.test.ts',
+  ];
   const [beside, general, importing, , named] = tests;
   for (const path of tests) write(`packages/engine/${path}`, '');
   write(`packages/engine/${importing}`, "import { x } from '../../src/peers/x.ts';");
@@ -90,7 +96,10 @@ needs('git')('a change in a subfolder selects the tests of its subject, if there
 
 test('the subfolders in TESTED_IN exist', () => {
   const paths = Object.entries(TESTED_IN).flatMap(([name, rows]) =>
-    Object.entries(rows).flatMap(([source, tests]) => [`${name}/src/${source}`, ...tests.map((each) => `${name}/test/${each}`)]),
+    Object.entries(rows).flatMap(([source, tests]) => [
+      `${name}/src/${source}`,
+      ...tests.map((each) => `${name}/test/${each}`),
+    ]),
   );
   expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });

@@ -8,8 +8,7 @@ import type { Consistency } from 'gaios';
 import { commands } from '../src/transcript/commands.ts';
 import { aspects } from '../src/transcript/state.ts';
 
-const read = (name: string): string =>
-  readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
+const read = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
 
 /** The first cells of the rows of the table under a heading. */
 const firstCells = (document: string, heading: string): string[] => {
@@ -61,9 +60,9 @@ describe('docs/internals/invariants.md', () => {
 
   test('says for every checker of the simulator which invariant it checks', () => {
     const helpers = ['violation.ts', 'neighbours.ts', 'findings.ts'];
-    const checkers = ['../src/sim/checkers', '../../packages/testkit/src/sim/checkers'].flatMap((folder) => readdirSync(new URL(folder, import.meta.url))).filter(
-      (name) => !helpers.includes(name) && !name.endsWith('.test.ts'),
-    );
+    const checkers = ['../src/sim/checkers', '../../packages/testkit/src/sim/checkers']
+      .flatMap((folder) => readdirSync(new URL(folder, import.meta.url)))
+      .filter((name) => !helpers.includes(name) && !name.endsWith('.test.ts'));
     const table = read('internals/invariants.md').split('\n## From outside\n')[1]?.split('\n## ')[0] ?? '';
     expect(checkers.filter((name) => !table.includes(`\`${name}\``))).toEqual([]);
   });
@@ -71,8 +70,7 @@ describe('docs/internals/invariants.md', () => {
 
 describe('the page of transcripts', () => {
   test('names every command of a transcript, and everything that `expect` may ask', () => {
-    const table =
-      read('../verify/scenarios/README.md').split('\n## Commands\n')[1]?.split('\n## ')[0] ?? '';
+    const table = read('../verify/scenarios/README.md').split('\n## Commands\n')[1]?.split('\n## ')[0] ?? '';
     const cells = table.split('\n').flatMap((row) => row.split('|')[1] ?? []);
     const mentioned = new Set(
       cells.flatMap((cell) => [...cell.matchAll(/`([a-z-]+)/g)].map(([, name]) => name)),

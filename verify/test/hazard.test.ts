@@ -3,7 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { hazard, Watchdogs, type Fate } from '../src/skips/hazard.ts';
 
-test('the trials of a handler share its fate, and a replay has its own', () => {
+test('the dry runs of a handler share its fate, and a replay has its own', () => {
   const fates: Fate[] = ['finishes', 'overflow'];
   const watchdogs = new Watchdogs(() => fates.shift() ?? 'finishes');
   const watchdog = watchdogs.portOf({ nodeId: 1, disk: { boot: 2 }, kill: () => {} });

@@ -102,8 +102,8 @@ class Walk {
     this.#take(at, { kind: 'restart' });
     for (const other of this.#pairs.keys()) {
       if (other === at || this.#pair(other).normal.state === undefined) continue;
-      this.#take(at, { kind: 'peerUp', peer: this.#nodeId(other), life: 1 });
-      this.#take(other, { kind: 'peerUp', peer: this.#nodeId(at), life: 1 });
+      this.#take(at, { kind: 'peerUp', peer: this.#nodeId(other), incarnation: 1 });
+      this.#take(other, { kind: 'peerUp', peer: this.#nodeId(at), incarnation: 1 });
     }
   }
 

@@ -479,7 +479,11 @@ test('the notice about a moved folder advises adoption until the new disk is bou
   await stopAll();
   THREE.forEach(move);
   await bootAll();
-  const commands = THREE.map((host) => [...advised('moved disk replaced', linesOf(host)), '--yes', folder(host)]);
+  const commands = THREE.map((host) => [
+    ...advised('moved disk replaced', linesOf(host)),
+    '--yes',
+    folder(host),
+  ]);
   await stopAll();
   for (const command of commands) await succeeds(command);
   await bootAll();

@@ -26,7 +26,12 @@ export interface TestClusterOptions {
    * Gets `(groupIdx, nodeId, kind, life)`, and returns new state machines for that group. It is called at each start of a
    * node.
    */
-  readonly stateMachines?: (groupIdx: number, nodeId: number, kind: string, life: number) => StateMachine[];
+  readonly stateMachines?: (
+    groupIdx: number,
+    nodeId: number,
+    kind: string,
+    incarnation: number,
+  ) => StateMachine[];
   /** Called like the callback of the same name in `NodeOptions`, with the id of the calling node first. */
   readonly onMasterChange?: (nodeId: number, groupIdx: number, node: number, version: number) => void;
   readonly onMembershipChange?: (
@@ -84,10 +89,43 @@ export interface RollOutOptions extends Pick<
   readonly keepDisks?: boolean;
 }
 
-const OF_IMAGE = { machines: true, stateMachines: true, threads: true, groupCount: true, node: true } as const;
+const OF_IMAGE = {
+  machines: true,
+  stateMachines: true,
+  threads: true,
+  groupCount: true,
+  node: true,
+} as const;
 const OF_ROLLOUT: OptionNames<RollOutOptions> = { keepDisks: true, ...OF_IMAGE };
-const OF_CLUSTER: OptionNames<TestClusterOptions> = { seed: true, voters: true, learners: true, discover: true, ...OF_IMAGE, onMasterChange: true, onMembershipChange: true, diskMs: true, clients: true };
-const OF_NODE: OptionNames<NonNullable<TestClusterOptions['node']>> = { placement: true, performers: true, holdUpgrades: true, tuning: true, timeoutMs: true, logger: true, metrics: true, changeValueBeforePropose: true, largeValueMode: true, leaseReads: true, balanceMasters: true, masterPriority: true, useMaster: true, groupKinds: true, checkpoints: true, useCheckpointReplayer: true };
+const OF_CLUSTER: OptionNames<TestClusterOptions> = {
+  seed: true,
+  voters: true,
+  learners: true,
+  discover: true,
+  ...OF_IMAGE,
+  onMasterChange: true,
+  onMembershipChange: true,
+  diskMs: true,
+  clients: true,
+};
+const OF_NODE: OptionNames<NonNullable<TestClusterOptions['node']>> = {
+  placement: true,
+  performers: true,
+  holdUpgrades: true,
+  tuning: true,
+  timeoutMs: true,
+  logger: true,
+  metrics: true,
+  changeValueBeforePropose: true,
+  largeValueMode: true,
+  leaseReads: true,
+  balanceMasters: true,
+  masterPriority: true,
+  useMaster: true,
+  groupKinds: true,
+  checkpoints: true,
+  useCheckpointReplayer: true,
+};
 
 const adviceOn = (name: string): string | undefined => {
   if (Object.hasOwn(OF_NODE, name)) return `Pass it as \`node: { ${name} }\``;
@@ -95,7 +133,9 @@ const adviceOn = (name: string): string | undefined => {
 };
 
 /** Each node checks what is in `node` and in `clients`. @throws GaiosError INVALID_ARGUMENT */
-export const checkClusterOptions = (options: TestClusterOptions): void => checkNames('a TestCluster', options, OF_CLUSTER, adviceOn);
+export const checkClusterOptions = (options: TestClusterOptions): void =>
+  checkNames('a TestCluster', options, OF_CLUSTER, adviceOn);
 
 /** @throws GaiosError INVALID_ARGUMENT */
-export const checkRollOutOptions = (options: RollOutOptions): void => checkNames('`rollOut`', options, OF_ROLLOUT, adviceOn);
+export const checkRollOutOptions = (options: RollOutOptions): void =>
+  checkNames('`rollOut`', options, OF_ROLLOUT, adviceOn);

@@ -22,7 +22,13 @@ export { textOfMembers, textOfValue, type Watcher } from './sim/cluster/watcher.
 export { TOO_LITTLE } from './sim/enough.ts';
 export { clockFaultsBeyond } from './sim/faults/clock.ts';
 export type { FaultyWorld } from './sim/faults/fault.ts';
-export { EXTENSION, WHEN_QUIET, type Extension, type InternalOptions, type Phase } from './sim/internal-options.ts';
+export {
+  EXTENSION,
+  WHEN_QUIET,
+  type Extension,
+  type InternalOptions,
+  type Phase,
+} from './sim/internal-options.ts';
 export { MachineClock } from './sim/machine/clock.ts';
 export { SimDisk } from './sim/machine/disk.ts';
 export { groupMessagesIn } from './sim/machine/group-messages.ts';

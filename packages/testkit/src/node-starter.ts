@@ -21,7 +21,7 @@ import { UserStores } from './sim/machine/user-stores.ts';
 import { inFolder } from './sim/typed/objects.ts';
 
 /** One process of a node, from its start to its end. */
-export interface Life {
+export interface Incarnation {
   /** 0 while a node with `discover` looks for its cluster. */
   nodeId: number;
   readonly clock: ClockView;
@@ -63,42 +63,43 @@ export class NodeStarter {
     await this.#stores.closeCrashed();
   }
 
-  async run(life: Life, image: TestClusterOptions, given: Partial<NodeOptions>): Promise<Node> {
+  async run(incarnation: Incarnation, image: TestClusterOptions, given: Partial<NodeOptions>): Promise<Node> {
     const { groupCount, stateMachines = () => [], node: common } = image;
     const { onMasterChange, onMembershipChange, clients } = image;
     const { machines, ports, threads = image.threads, ...own } = { machines: image.machines, ...given };
     const code = machines === undefined ? {} : { machines: await this.#build(machines) };
     const ofThreads =
       threads && (await this.#files.hold(importMachines(moduleUrl(threads.module), threads.options)));
-    const storage = !image.discover && { storage: await this.openDisk(life) };
+    const storage = !image.discover && { storage: await this.openDisk(incarnation) };
     const options: Partial<NodeOptions> = {
       ...(groupCount !== undefined && { groupCount }),
       development: true,
       // Leaders stay where the test has them, unless the cluster manages itself.
       ...(!image.discover && { balanceMasters: false }),
       stateMachines: (groupIdx, kind, nth) => {
-        const made = stateMachines(groupIdx, life.nodeId, kind, nth);
+        const made = stateMachines(groupIdx, incarnation.nodeId, kind, nth);
         // The node explains a result that is no array.
         if (!Array.isArray(made)) return made;
-        const further = ofThreads?.(join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`), kind) ?? [];
-        (life.ofThreads ??= []).push(...further);
+        const further =
+          ofThreads?.(join(this.#folderOf(incarnation.nodeId), `${groupIdx}-${nth}`), kind) ?? [];
+        (incarnation.ofThreads ??= []).push(...further);
         const all = [...made, ...further];
-        return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
+        return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, incarnation)) : all;
       },
-      onMasterChange: (...change) => onMasterChange?.(life.nodeId, ...change),
-      onMembershipChange: (...change) => onMembershipChange?.(life.nodeId, ...change),
+      onMasterChange: (...change) => onMasterChange?.(incarnation.nodeId, ...change),
+      onMembershipChange: (...change) => onMembershipChange?.(incarnation.nodeId, ...change),
       ports: {
         ...storage,
         transport: this.#cluster.network.transport(),
-        clock: life.clock,
+        clock: incarnation.clock,
         random: this.#cluster.random.fork(),
-        files: life.files,
+        files: incarnation.files,
         trustsBootstrap: true,
-        clients: this.#listenerOf(life),
+        clients: this.#listenerOf(incarnation),
         releasedMachine: (groupIdx, _smId, make, nth) => {
-          const machine = inFolder(make, join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`));
-          life.machines.push(machine);
-          return this.#files.adapt(machine, life);
+          const machine = inFolder(make, join(this.#folderOf(incarnation.nodeId), `${groupIdx}-${nth}`));
+          incarnation.machines.push(machine);
+          return this.#files.adapt(machine, incarnation);
         },
         ...ports,
       },
@@ -107,10 +108,10 @@ export class NodeStarter {
       ...own,
       ...code,
     };
-    return (life.node = await Node.run(options as NodeOptions));
+    return (incarnation.node = await Node.run(options as NodeOptions));
   }
 
-  openDisk({ nodeId, clock }: Life): Promise<LogStorage> {
+  openDisk({ nodeId, clock }: Incarnation): Promise<LogStorage> {
     return MemoryLogStorage.open(this.#cluster.disk(nodeId), {
       nodeId,
       clock,
@@ -119,8 +120,8 @@ export class NodeStarter {
   }
 
   /** The port opens when the node knows its id. */
-  #listenerOf(life: Life): ClientListener {
-    const listener = (): ClientListener => this.#cluster.clientNetwork.listener(life.nodeId);
+  #listenerOf(incarnation: Incarnation): ClientListener {
+    const listener = (): ClientListener => this.#cluster.clientNetwork.listener(incarnation.nodeId);
     return {
       get url() {
         return listener().url;
@@ -131,12 +132,12 @@ export class NodeStarter {
   }
 
   /** Lets a machine on bytes keep real files. */
-  #adapted(machine: StateMachine, life: Life): StateMachine {
+  #adapted(machine: StateMachine, incarnation: Incarnation): StateMachine {
     if (REPLICA in Object(machine)) return machine;
-    if (EXAMINER in Object(machine)) return this.#files.adapt(machine, life);
-    const host = { ...life, hasCrashed: () => life.hasCrashed === true, isSimulated: false };
-    const adapted = life.adapted?.get(machine) ?? this.#stores.adapt(machine, host);
-    if (adapted !== machine) (life.adapted ??= new WeakMap()).set(machine, adapted);
+    if (EXAMINER in Object(machine)) return this.#files.adapt(machine, incarnation);
+    const host = { ...incarnation, hasCrashed: () => incarnation.hasCrashed === true, isSimulated: false };
+    const adapted = incarnation.adapted?.get(machine) ?? this.#stores.adapt(machine, host);
+    if (adapted !== machine) (incarnation.adapted ??= new WeakMap()).set(machine, adapted);
     return adapted;
   }
 
@@ -156,7 +157,7 @@ export class NodeStarter {
 }
 
 /** Closes the databases of the machines in `threads`, as the end of a real thread does. */
-export const endThreads = ({ ofThreads = [] }: Life): void => {
+export const endThreads = ({ ofThreads = [] }: Incarnation): void => {
   for (const machine of ofThreads.splice(0))
     if (EXAMINER in machine) (machine as { close?(): void }).close?.();
 };

@@ -25,9 +25,23 @@ test.each([
   ['"checkpoint" is no mix', () => run({ mix: 'checkpoint' })],
   ['`atLeast` has no option `calls`', () => run({ atLeast: { calls: 100 } })],
   ['needs `machines`, or else `stateMachine` and `workload`', () => simulate({ seed: 1 })],
-  ['needs `machines`, or else `stateMachine` and `workload`', () => simulate({ seed: 1, groups: 1, stateMachine: () => [] })],
+  [
+    'needs `machines`, or else `stateMachine` and `workload`',
+    () => simulate({ seed: 1, groups: 1, stateMachine: () => [] }),
+  ],
   ['has no option `group`', () => checkDeterminism(unused, [], { group: 1 })],
-  ['has no option `query`', () => stateMachineConformance('x', { describe: unused, it: unused }, { make: unused, operations: [], query: [] })],
+  [
+    'has no option `query`',
+    () =>
+      stateMachineConformance(
+        'x',
+        { describe: unused, it: unused },
+        { make: unused, operations: [], query: [] },
+      ),
+  ],
 ])('a refusal says: %s', async (message, call) => {
-  await expect(Promise.resolve().then(call)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT', message: expect.stringContaining(message) });
+  await expect(Promise.resolve().then(call)).rejects.toMatchObject({
+    code: 'INVALID_ARGUMENT',
+    message: expect.stringContaining(message),
+  });
 });

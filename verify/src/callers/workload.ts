@@ -231,7 +231,7 @@ class Workload extends HostWorkload<Task> {
   }
 
   protected taskOf({ host, client, groupIdx, random, count }: TaskParts): Task {
-    const { clock, process } = host.life;
+    const { clock, process } = host.incarnation;
     const keep: Task['keep'] = (followed, read) => {
       const stop = new AbortController();
       this.#kept.push({ groupIdx, followed, stop, isAlive: () => !process.isDead });

@@ -46,7 +46,7 @@ export class FailOver {
           'fail-over',
           `${host.name} has had no answer for three seconds; cut off: [${host.cut.join()}]`,
         );
-      if (condition !== undefined && !watched.isAsking && host.life.client !== undefined)
+      if (condition !== undefined && !watched.isAsking && host.incarnation.client !== undefined)
         void this.#ask(host, watched, read);
     }
   }

@@ -30,7 +30,7 @@ export const checkQueue = ({ queue, machines }: Log, seen: Seen): void => {
   for (const step of queue) jobs.follow(step);
   for (const [id, { attempts, last, isDead }] of jobs.open) {
     if (!machines.queue.state.jobs.has(id)) violated('queue', `job ${id} is lost`);
-    const taker = seen.lifeOf(last?.ticket);
+    const taker = seen.incarnationOf(last?.ticket);
     if (isDead && taker?.end === undefined && taker !== undefined && !seen.attempts.has(`${id}/${attempts}`))
       violated(
         'queue',

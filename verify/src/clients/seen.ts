@@ -32,7 +32,7 @@ export interface WatchSeen {
 }
 
 /** One client, from its connection to its end. */
-export interface LifeSeen {
+export interface IncarnationSeen {
   readonly name: string;
   readonly subject: string;
   readonly tickets: Set<string>;
@@ -45,7 +45,7 @@ export interface LifeSeen {
 }
 
 export class Seen {
-  readonly lives = new Map<object, LifeSeen>();
+  readonly incarnations = new Map<object, IncarnationSeen>();
   /** The attempts that workers have got, as `id/attempt`. */
   readonly attempts = new Set<string>();
   readonly commands: CommandSeen[] = [];
@@ -60,7 +60,7 @@ export class Seen {
   /** The cursor that any watcher got last. */
   cursor: string | undefined;
 
-  lifeOf(ticket: string | undefined): LifeSeen | undefined {
-    return [...this.lives.values()].find(({ tickets }) => tickets.has(ticket ?? ''));
+  incarnationOf(ticket: string | undefined): IncarnationSeen | undefined {
+    return [...this.incarnations.values()].find(({ tickets }) => tickets.has(ticket ?? ''));
   }
 }

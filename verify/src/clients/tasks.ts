@@ -16,13 +16,13 @@ import { violated } from '@gaios/testkit/internal';
 import { checkAttachment } from '../harness/attachment-checker.ts';
 import { attachmentOf, type Attachment } from '../harness/attachments.ts';
 import { checkAlone } from './checkers.ts';
-import type { CommandSeen, LifeSeen, MapCallSeen, Seen, WatchSeen } from './seen.ts';
+import type { CommandSeen, IncarnationSeen, MapCallSeen, Seen, WatchSeen } from './seen.ts';
 
 export interface Task {
   readonly client: Caller;
   /** The same client, whose tickets are not noted as its own. */
   readonly intruder: Caller;
-  readonly life: LifeSeen;
+  readonly incarnation: IncarnationSeen;
   readonly where: { readonly groupIdx: number };
   readonly seen: Seen;
   readonly random: SeededRandom;
@@ -137,10 +137,10 @@ const renew = async (task: Task): Promise<void> => {
 
 /** The key must exist at the end if the client lives, however long it was cut off. */
 const setEphemeral = async (task: Task): Promise<void> => {
-  const { life, random, count } = task;
-  const key = `own/${life.name}`;
+  const { incarnation, random, count } = task;
+  const key = `own/${incarnation.name}`;
   await mapOf(task).set(key, 0, { ephemeral: true, ttlMs: random.pick([500, 2_000]) });
-  life.key = key;
+  incarnation.key = key;
   count('ephemeral');
 };
 
@@ -231,7 +231,7 @@ export const hold = (task: Task): Promise<void> =>
   holdLock(task, 'lock', 2 * task.client.timing.maxClockSkewMs + task.random.pick([300, 1_000]));
 
 /** A claim that is left behind here does not run out before the end. */
-const holdOwn = (task: Task): Promise<void> => holdLock(task, `lock of ${task.life.name}`, 3_600_000);
+const holdOwn = (task: Task): Promise<void> => holdLock(task, `lock of ${task.incarnation.name}`, 3_600_000);
 
 const add = (task: Task): Promise<unknown> => {
   const { random, next } = task;
@@ -247,9 +247,9 @@ const addAll = (task: Task): Promise<unknown> => {
 };
 
 /** Uses the latest tickets of another subject. */
-const intrude = async ({ intruder, life, where, seen, random, count }: Task): Promise<void> => {
-  const tickets = [...seen.lives.values()]
-    .filter(({ subject }) => subject !== life.subject)
+const intrude = async ({ intruder, incarnation, where, seen, random, count }: Task): Promise<void> => {
+  const tickets = [...seen.incarnations.values()]
+    .filter(({ subject }) => subject !== incarnation.subject)
     .flatMap((each) => [...each.tickets].slice(-10));
   if (tickets.length === 0) return;
   const ticket = random.pick(tickets);

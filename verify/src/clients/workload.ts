@@ -8,7 +8,7 @@ import { runWithOutsiders } from '../sim/run.ts';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { optionRows } from 'gaios';
-import { Host, hostFaults, openClientPorts, type Life } from '../harness/host.ts';
+import { Host, hostFaults, openClientPorts, type Incarnation } from '../harness/host.ts';
 import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
 import { beginWith, inOldClass } from '../harness/old-data.ts';
 import type { WorkloadReport } from '../harness/run.ts';
@@ -27,7 +27,7 @@ import { checkCounters } from './counter-checker.ts';
 import { FailOver } from './fail-over.ts';
 import { logOf, type Machines } from './log.ts';
 import { checkQueue } from './queue-checker.ts';
-import { Seen, type LifeSeen } from './seen.ts';
+import { Seen, type IncarnationSeen } from './seen.ts';
 import { drain, hold, lastingTasks, set, tasks, type Task } from './tasks.ts';
 
 const HOSTS = 3;
@@ -132,7 +132,7 @@ class Workload extends HostWorkload<Task> {
     this.#wallsAreRight = this.#ratesAreRight && !faults.some(({ kind }) => WALL_JUMPS.includes(kind));
     // For this host, most outages are longer than a call.
     (this.hosts[0] as Host).timeoutMs = 1_000;
-    for (const host of this.hosts) host.onEnd = (life, isClean) => this.#ended(life, isClean);
+    for (const host of this.hosts) host.onEnd = (incarnation, isClean) => this.#ended(incarnation, isClean);
     openClientPorts(world, this.hosts, () => ({ authenticate: ({ token = '' }) => ({ subject: token }) }));
     const skewMs = tuning.maxClockSkewMs ?? optionRows.maxClockSkewMs.default;
     for (const { machineClock } of world.nodes)
@@ -153,20 +153,20 @@ class Workload extends HostWorkload<Task> {
       );
       for (const check of [checkCommands, checkMap, checkCounters, checkWatchers, checkLocks, checkQueue])
         check(log, seen);
-      for (const { life } of this.hosts) checkLiving(seen.lives.get(life), log.machines);
+      for (const { incarnation } of this.hosts) checkLiving(seen.incarnations.get(incarnation), log.machines);
     }
   }
 
-  #ended(life: Life, isClean: boolean): void {
+  #ended(incarnation: Incarnation, isClean: boolean): void {
     if (isClean) this.count('closed');
-    for (const [groupIdx, { lives }] of this.#groups.entries()) {
+    for (const [groupIdx, { incarnations }] of this.#groups.entries()) {
       const closedAfter = this.world.watcher.operations.history(groupIdx).length;
-      Object.assign(lives.get(life) ?? {}, isClean ? { closedAfter } : { end: 'died' });
+      Object.assign(incarnations.get(incarnation) ?? {}, isClean ? { closedAfter } : { end: 'died' });
     }
   }
 
   /** A caller that notes the tickets of its commands. */
-  #callerOf(client: Client, life: Life): Caller {
+  #callerOf(client: Client, incarnation: Incarnation): Caller {
     const handles = new Map<object, object>();
     const noting = (handle: object, groupIdx: number): object =>
       new Proxy(handle, {
@@ -174,7 +174,7 @@ class Workload extends HostWorkload<Task> {
           (target, name) =>
           (first: { ticket?: string } | undefined, ...rest: unknown[]): unknown => {
             if (first?.ticket !== undefined)
-              this.#groups[groupIdx]?.lives.get(life)?.tickets.add(first.ticket);
+              this.#groups[groupIdx]?.incarnations.get(incarnation)?.tickets.add(first.ticket);
             const call = Reflect.get(target, name) as (...all: unknown[]) => unknown;
             return first === undefined && rest.length === 0 ? call() : call(first, ...rest);
           },
@@ -193,18 +193,18 @@ class Workload extends HostWorkload<Task> {
   }
 
   protected taskOf({ host, client, groupIdx, random, count }: TaskParts): Task {
-    const { life } = host;
+    const { incarnation } = host;
     const seen = this.#groups[groupIdx] as Seen;
-    if (!seen.lives.has(life))
-      seen.lives.set(life, {
+    if (!seen.incarnations.has(incarnation))
+      seen.incarnations.set(incarnation, {
         name: `${host.name} since #${this.last}`,
         subject: host.name,
         tickets: new Set(),
       });
     return {
-      client: this.#callerOf(client, life),
+      client: this.#callerOf(client, incarnation),
       intruder: client,
-      life: seen.lives.get(life) as LifeSeen,
+      incarnation: seen.incarnations.get(incarnation) as IncarnationSeen,
       where: { groupIdx },
       seen,
       random,
@@ -218,13 +218,13 @@ class Workload extends HostWorkload<Task> {
     };
   }
 
-  protected isExpected({ code }: CallError, life: Life): boolean {
-    return OF_FAULTS.has(code) || (code === 'CLOSED' && life.isClosing);
+  protected isExpected({ code }: CallError, incarnation: Incarnation): boolean {
+    return OF_FAULTS.has(code) || (code === 'CLOSED' && incarnation.isClosing);
   }
 
   readonly #look = (): void => {
     if (this.isHealed) return;
-    const read = ({ life: { client } }: Host): Promise<unknown> =>
+    const read = ({ incarnation: { client } }: Host): Promise<unknown> =>
       client === undefined ? Promise.resolve() : new ReplicatedMap(client).get('any');
     this.world.watcher.check(() => this.#failOver.look(read));
     this.world.clock.setTimer(LOOK_MS, this.#look);
@@ -258,11 +258,11 @@ class Workload extends HostWorkload<Task> {
 }
 
 /** At the end, a client that lives has its ephemeral key, and no claim. */
-const checkLiving = (life: LifeSeen | undefined, machines: Machines): void => {
-  if (life === undefined) return;
-  if (life.key !== undefined && !machines.map.state.entries.has(life.key))
-    violated('map', `${life.name} lives, and its key is gone`);
-  const orphan = heldBy(life, machines).find((ticket) => machines.lock.state.tokens.has(ticket));
+const checkLiving = (incarnation: IncarnationSeen | undefined, machines: Machines): void => {
+  if (incarnation === undefined) return;
+  if (incarnation.key !== undefined && !machines.map.state.entries.has(incarnation.key))
+    violated('map', `${incarnation.name} lives, and its key is gone`);
+  const orphan = heldBy(incarnation, machines).find((ticket) => machines.lock.state.tokens.has(ticket));
   if (orphan !== undefined)
-    violated('orphans', `${life.name} has no lock, and still has the claim ${orphan}`);
+    violated('orphans', `${incarnation.name} has no lock, and still has the claim ${orphan}`);
 };

@@ -5,7 +5,7 @@ import { SeededRandom } from '@gaios/testkit';
 import { TOO_LITTLE, type Outsiders, type World } from '@gaios/testkit/internal';
 import type { PlannedOperation } from '@gaios/testkit/sim';
 import type { SimulationReport } from '../sim/run.ts';
-import type { Host, HostFault, Life } from './host.ts';
+import type { Host, HostFault, Incarnation } from './host.ts';
 import { isRefusal, withCheckedRefusals } from './refusals.ts';
 import { Tally, type WorkloadReport } from './run.ts';
 
@@ -35,7 +35,7 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
   protected isHealed = false;
   #healedMs = Infinity;
   readonly #checked = new WeakMap<Client, Client>();
-  readonly #running = new Set<{ readonly life: Life; readonly what: string }>();
+  readonly #running = new Set<{ readonly incarnation: Incarnation; readonly what: string }>();
 
   constructor(seed: number, world: World) {
     super();
@@ -48,7 +48,7 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
   protected abstract startAny(host: Host, groupIdx: number, random: SeededRandom): void;
   protected abstract taskOf(parts: TaskParts): Task;
   /** Any other error of a call fails the run. */
-  protected abstract isExpected(error: CallError, life: Life): boolean;
+  protected abstract isExpected(error: CallError, incarnation: Incarnation): boolean;
 
   call({ index, groupIdx }: PlannedOperation): void {
     // A stream for each operation, so that shrinking leaves the others as they are.
@@ -94,7 +94,8 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
     name: 'the clients go on until enough has happened',
     check: TOO_LITTLE,
     lacks: (): string | undefined => {
-      if (this.hosts.some(({ life }) => life.client === undefined)) return 'a client does not connect';
+      if (this.hosts.some(({ incarnation }) => incarnation.client === undefined))
+        return 'a client does not connect';
       const [what, least] =
         Object.entries(this.atLeast).find(([name, count]) => (this.happened[name] ?? 0) < count) ?? [];
       return what && `"${what}" has happened less than ${least} times`;
@@ -105,7 +106,7 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
   protected readonly ending = {
     name: 'their tasks must end',
     lacks: (): string | undefined => {
-      const open = [...this.#running].find(({ life }) => !life.process.isDead);
+      const open = [...this.#running].find(({ incarnation }) => !incarnation.process.isDead);
       return open && `${open.what} does not end`;
     },
   };
@@ -127,21 +128,21 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
     run: (task: Task) => Promise<unknown>,
     random: SeededRandom,
   ): void {
-    const { life } = host;
-    if (life.client === undefined) return;
-    const client = this.#checkedClient(host, life.client);
-    const running = { life, what: `${run.name} #${++this.last}` };
+    const { incarnation } = host;
+    if (incarnation.client === undefined) return;
+    const client = this.#checkedClient(host, incarnation.client);
+    const running = { incarnation, what: `${run.name} #${++this.last}` };
     const count = (what: string): void => {
       host.tell(`${running.what}: ${what}`);
       this.count(what);
     };
     const task = this.taskOf({ host, client, groupIdx, random, count });
     const failed = (error: unknown): void =>
-      error instanceof CallError && (this.isJustified(error) || this.isExpected(error, life))
+      error instanceof CallError && (this.isJustified(error) || this.isExpected(error, incarnation))
         ? host.tell(`${running.what} fails with ${error.code}`)
         : this.world.watcher.fail(error);
     this.#running.add(running);
-    life.process.enter(() => {
+    incarnation.process.enter(() => {
       host.tell(`begins ${running.what} in group ${groupIdx}`);
       void run(task)
         .catch(failed)

@@ -9,7 +9,7 @@ import type { ClientListener, ClientsOptions } from 'gaios';
 type Handlers = ReturnType<Parameters<ClientListener['listen']>[0]>;
 
 /** One process of a host. */
-export interface Life {
+export interface Incarnation {
   readonly process: Process;
   readonly clock: Clock;
   /** Undefined until it has connected. */
@@ -33,11 +33,11 @@ export class Host {
   readonly cut: number[] = [];
   /** The number of faults so far, except those that cut off one node while the others were in reach. */
   troubles = 0;
-  life!: Life;
+  incarnation!: Incarnation;
   /** That of the calls of its next client. */
   timeoutMs = 5_000;
   /** `isClean`: the client has closed in good time. */
-  onEnd: ((life: Life, isClean: boolean) => void) | undefined;
+  onEnd: ((incarnation: Incarnation, isClean: boolean) => void) | undefined;
   readonly #world: World;
   readonly #token: ConnectOptions['token'];
   readonly #random: SeededRandom;
@@ -65,7 +65,7 @@ export class Host {
 
   /** Nothing holds up the client, except that nodes may be cut off. */
   get isSound(): boolean {
-    return !this.life.process.isHindered && this.network.delayMs[1] <= DELAY_MS[1];
+    return !this.incarnation.process.isHindered && this.network.delayMs[1] <= DELAY_MS[1];
   }
 
   tell(text: string): void {
@@ -73,7 +73,7 @@ export class Host {
   }
 
   suffer(fault: HostFault, random: SeededRandom): void {
-    const { network, life } = this;
+    const { network, incarnation } = this;
     // Only a long cut shows whether the client fails over.
     const forMs = random.pick(fault === 'cut' ? [500, 4_000, 4_000, 4_000] : [50, 500, 2_000, 4_000]);
     const nodeId = this.#nodeId;
@@ -91,16 +91,16 @@ export class Host {
           this.#cutOff(each, forMs, random.chance(0.5));
         return;
       case 'pause':
-        life.process.pause(forMs);
-        return this.#after(forMs, () => life.process.resume());
+        incarnation.process.pause(forMs);
+        return this.#after(forMs, () => incarnation.process.resume());
       case 'die':
-        life.process.kill();
-        this.onEnd?.(life, false);
+        incarnation.process.kill();
+        this.onEnd?.(incarnation, false);
         // If the whole computer has died, nobody tells the nodes.
         if (random.chance(0.5)) for (const each of this.#world.nodeIds) network.reset(each);
         return this.#boot();
       case 'close':
-        return life.process.enter(() => void this.#close(life));
+        return incarnation.process.enter(() => void this.#close(incarnation));
     }
   }
 
@@ -112,17 +112,17 @@ export class Host {
   }
 
   /** The process exits at once afterwards, and the next one starts. */
-  async #close(life: Life): Promise<void> {
-    const { client } = life;
-    if (client === undefined || life.isClosing) return;
+  async #close(incarnation: Incarnation): Promise<void> {
+    const { client } = incarnation;
+    if (client === undefined || incarnation.isClosing) return;
     const startMs = this.#world.nowMs;
-    life.isClosing = true;
-    life.client = undefined;
+    incarnation.isClosing = true;
+    incarnation.client = undefined;
     await client.close();
-    if (life.process.isDead) return;
-    life.process.kill();
+    if (incarnation.process.isDead) return;
+    incarnation.process.kill();
     this.troubles++;
-    this.onEnd?.(life, this.#world.nowMs - startMs < CLOSE_MS);
+    this.onEnd?.(incarnation, this.#world.nowMs - startMs < CLOSE_MS);
     this.#boot();
   }
 
@@ -155,33 +155,33 @@ export class Host {
 
   #boot(): void {
     const process = new Process(this.#world.clock, () => {});
-    const life: Life = (this.life = {
+    const incarnation: Incarnation = (this.incarnation = {
       process,
       clock: this.#clock.of(process),
       client: undefined,
       isClosing: false,
     });
-    life.clock.defer(() => this.#connect(life));
+    incarnation.clock.defer(() => this.#connect(incarnation));
   }
 
-  #connect(life: Life): void {
+  #connect(incarnation: Incarnation): void {
     const { network } = this;
     const { nodeIds, watcher } = this.#world;
     const first = this.#random.below(nodeIds.length);
     const urls = [...nodeIds.slice(first), ...nodeIds.slice(0, first)].map((each) => network.urlOf(each));
     const open = network.opener(this.name);
     const openSocket = (url: string, handlers: Handlers): ReturnType<typeof open> =>
-      open(url, within(life.process, handlers));
+      open(url, within(incarnation.process, handlers));
     connect(urls, {
       token: this.#token,
       timeoutMs: this.timeoutMs,
-      ports: { clock: life.clock, random: this.#random.fork(), openSocket },
+      ports: { clock: incarnation.clock, random: this.#random.fork(), openSocket },
     }).then(
-      (client) => (life.client = client),
+      (client) => (incarnation.client = client),
       (error: unknown) =>
         error instanceof GaiosError &&
         (error.code === 'UNAVAILABLE' || (error.code === 'UNAUTHENTICATED' && this.#token !== undefined))
-          ? this.#connect(life)
+          ? this.#connect(incarnation)
           : watcher.fail(error),
     );
   }

@@ -175,13 +175,13 @@ class Workload extends HostWorkload<TaskParts> {
   }
 
   #asClient({ host, client, groupIdx, random }: TaskParts): Promise<void> {
-    const { life, troubles } = host;
+    const { incarnation, troubles } = host;
     const isSound = (): boolean => host.isSound && host.cut.length === 0 && host.troubles === troubles;
     const wasSound = isSound();
     const handle = client.machine<typeof Dispenser>(Dispenser.smId, { groupIdx });
-    return this.#call(handle, groupIdx, random, () => wasSound && isSound() && !life.isClosing).catch(
+    return this.#call(handle, groupIdx, random, () => wasSound && isSound() && !incarnation.isClosing).catch(
       (error: unknown) => {
-        if (!life.isClosing) throw error;
+        if (!incarnation.isClosing) throw error;
       },
     );
   }

@@ -66,14 +66,14 @@ const checkExactlyOnce = (node: LabNode, { proposed }: ChaosLedger): void => {
 
 const checkOrder = (node: LabNode): void => {
   const last = new Map<string, number>();
-  const lives = new Map<number, string>();
+  const incarnations = new Map<number, string>();
   for (const { nodeId, boot, seq, storageId } of node.executed) {
     const key = `${nodeId}.${storageId}.${boot}`;
     // Once operations of a later boot or disk are executed, those of an earlier one must not follow.
-    if (lives.get(nodeId) !== key && last.has(key)) {
-      throw new LabViolation(`node ${key}: seq ${seq} executed after those of a later life`);
+    if (incarnations.get(nodeId) !== key && last.has(key)) {
+      throw new LabViolation(`node ${key}: seq ${seq} executed after those of a later incarnation`);
     }
-    lives.set(nodeId, key);
+    incarnations.set(nodeId, key);
     if (seq <= (last.get(key) ?? 0)) throw new LabViolation(`node ${key}: seq ${seq} executed out of order`);
     last.set(key, seq);
   }

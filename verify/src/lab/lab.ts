@@ -40,10 +40,10 @@ export { labTuning, type Executed, type LabNode, type LabOptions, type Letter } 
 const BOOTSTRAP_GID = 7;
 
 const bytesOf = (value: string): Uint8Array => new TextEncoder().encode(value);
-/** The storage id of a node's disk. `life` counts the disks that the node has had. */
-export const storageIdOf = (nodeId: number, life = 1): string =>
-  `${nodeId.toString(16).padStart(16, '0')}${life.toString(16).padStart(16, '0')}`;
-export const lifeOf = (storageId: string): number => Number.parseInt(storageId.slice(16), 16);
+/** The storage id of a node's disk. `incarnation` counts the disks that the node has had. */
+export const storageIdOf = (nodeId: number, incarnation = 1): string =>
+  `${nodeId.toString(16).padStart(16, '0')}${incarnation.toString(16).padStart(16, '0')}`;
+export const incarnationOf = (storageId: string): number => Number.parseInt(storageId.slice(16), 16);
 
 export const labAddress = (nodeId: number): string => `127.0.0.1:${7000 + nodeId}`;
 
@@ -272,7 +272,7 @@ export class Lab {
     node.disk = { meta: undefined, records: new Map() };
     node.checkpoints = [];
     node.boot = 0;
-    node.storageId = storageIdOf(nodeId, lifeOf(node.storageId) + 1);
+    node.storageId = storageIdOf(nodeId, incarnationOf(node.storageId) + 1);
   }
 
   /** Elects a leader and lets everything settle. */

@@ -80,7 +80,7 @@ const actions: readonly (readonly [weight: number, action: Action])[] = [
     (siege) => {
       const { world, random } = siege;
       const leader = world.leader();
-      const { configuration } = leader?.life?.replica.view ?? {};
+      const { configuration } = leader?.incarnation?.replica.view ?? {};
       if (leader === undefined || configuration === undefined) return;
       const ids = configuration.members.map(({ nodeId }) => nodeId);
       const changed = siege.any().nodeId;

@@ -86,7 +86,7 @@ export const nemeses = {
     siege.cutOff(leader, last);
     startsAgain(siege, last);
     // The process must support a node by then. Otherwise it has nothing to wait for when it stops.
-    siege.waitFor(0.5, () => (last.life?.support.supported.length ?? 0) > 0);
+    siege.waitFor(0.5, () => (last.incarnation?.support.supported.length ?? 0) > 0);
     stopsCleanly(siege, last);
   }),
 
@@ -188,7 +188,8 @@ export const nemeses = {
       siege.wait(0.1);
       world.links.lose(ofKind(voters, [candidate], 'PrepareReply'));
       const isPromised = (node: LeaseNode): boolean =>
-        node.life !== undefined && node.life.replica.view.promised % 65_536 === candidate.nodeId;
+        node.incarnation !== undefined &&
+        node.incarnation.replica.view.promised % 65_536 === candidate.nodeId;
       siege.press(0.5, [candidate], () => voters.every(isPromised));
       siege.wait(0.01);
       world.crash(candidate);
@@ -239,7 +240,7 @@ export const nemeses = {
     voterCount: 3,
     attack: (siege, [leader, ...others]) => {
       const { world } = siege;
-      const upTo = (node: LeaseNode): number => node.life?.replica.view.chosenUpTo ?? 0;
+      const upTo = (node: LeaseNode): number => node.incarnation?.replica.view.chosenUpTo ?? 0;
       const hears = world.links.lose(ofKind([leader!], others, 'ProposerSendSuccess'));
       world.propose(leader!);
       siege.wait(siege.random.between(0.05, 0.3));
@@ -269,8 +270,8 @@ export const nemeses = {
       const ids = cast.map(({ nodeId }) => nodeId);
       world.calm = true;
       const configured = (size: number): boolean =>
-        leader.life?.replica.view.configuration.members.length === size;
-      const known = leader.life?.replica.view.chosenUpTo ?? 0;
+        leader.incarnation?.replica.view.configuration.members.length === size;
+      const known = leader.incarnation?.replica.view.chosenUpTo ?? 0;
       world.links.lose(ofKind(outside, cast, 'AskForLearn'));
       // The rival accepts the first change, and the third node the second. Neither learns that anything was chosen.
       world.links.lose(
@@ -297,7 +298,7 @@ export const nemeses = {
       siege.wait(1.4);
       // The last supporter is bound and would refuse the rival. So it first hears from the rival when the rival leads.
       const unasked = world.links.lose(ofKind([rival], [last], 'PrepareDryRun', 'Prepare'));
-      siege.press(1, [rival], () => rival.life?.replica.view.role === 'leader');
+      siege.press(1, [rival], () => rival.incarnation?.replica.view.role === 'leader');
       unasked();
       siege.wait(1);
     },
@@ -311,7 +312,7 @@ export const nemeses = {
     attack: (siege, cast) => {
       const { world, random } = siege;
       const [former, last, leader] = cast as [LeaseNode, LeaseNode, LeaseNode];
-      const known = former.life?.replica.view.chosenUpTo ?? 0;
+      const known = former.incarnation?.replica.view.chosenUpTo ?? 0;
       const disk = `${last.nodeId}${random.below(1_000_000)}`.padStart(32, 'd');
       world.calm = true;
       siege.cutOff(former, leader);
@@ -326,7 +327,7 @@ export const nemeses = {
       );
       const ids = cast.map(({ nodeId }) => nodeId);
       world.reconfigure(former, ids, new Map([[last.nodeId, disk]]));
-      if (!siege.waitFor(0.2, () => (former.life?.replica.view.chosenUpTo ?? 0) > known)) return;
+      if (!siege.waitFor(0.2, () => (former.incarnation?.replica.view.chosenUpTo ?? 0) > known)) return;
       siege.cutOff(former, last);
       siege.wait(1.3);
       // The next leader finds the change in phase 1. It does not receive the acceptance of what it proposes.

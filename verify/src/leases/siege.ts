@@ -86,12 +86,12 @@ export class Siege {
   }
 
   leaders(): LeaseNode[] {
-    return this.world.nodes.filter(({ life }) => life?.replica.view.role === 'leader');
+    return this.world.nodes.filter(({ incarnation }) => incarnation?.replica.view.role === 'leader');
   }
 
   holder(): LeaseNode | undefined {
     const { world } = this;
-    return world.nodes.find((node) => node.life?.replica.holdsLease(world.readingOf(node)) === true);
+    return world.nodes.find((node) => node.incarnation?.replica.holdsLease(world.readingOf(node)) === true);
   }
 
   /** Ends all faults, and waits until the group has a leader with a lease that all follow. @throws LeaseViolation */
@@ -99,7 +99,7 @@ export class Siege {
     this.world.healAll();
     for (const node of this.world.nodes) this.world.drift(node);
     // By then, nodes that are still stopping have been restarted.
-    this.waitFor(4, () => this.world.nodes.every(({ life }) => life !== undefined));
+    this.waitFor(4, () => this.world.nodes.every(({ incarnation }) => incarnation !== undefined));
     this.world.healAll();
     this.waitFor(12, () => this.holder() !== undefined);
     this.wait(this.random.between(1.2, 1.5));

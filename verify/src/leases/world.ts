@@ -39,7 +39,7 @@ export interface LeaseWorldOptions {
   readonly forgetsDuration?: boolean;
 }
 
-interface Life {
+interface Incarnation {
   readonly identity: Identity;
   readonly replica: Replica;
   readonly support: Support;
@@ -62,7 +62,7 @@ export class LeaseNode {
   readonly nodeId: number;
   storageId: string;
   boot = 0;
-  life: Life | undefined;
+  incarnation: Incarnation | undefined;
   hung = false;
   records = new Map<number, LogRecord>();
   meta: Effects['write'] extends infer W ? (W extends Write ? W['meta'] : never) : never = undefined;
@@ -169,7 +169,7 @@ export class LeaseWorld {
     this.boldness = 0;
     for (const node of this.nodes) {
       this.unhang(node);
-      if (node.life === undefined) this.start(node);
+      if (node.incarnation === undefined) this.start(node);
       else this.resume(node);
     }
   }
@@ -180,11 +180,11 @@ export class LeaseWorld {
   }
 
   get hasHolder(): boolean {
-    return this.nodes.some((node) => node.life?.replica.holdsLease(this.readingOf(node)) === true);
+    return this.nodes.some((node) => node.incarnation?.replica.holdsLease(this.readingOf(node)) === true);
   }
 
   start(node: LeaseNode, durationMs = this.#options.durationMs): void {
-    if (node.life !== undefined) return;
+    if (node.incarnation !== undefined) return;
     const { modules, assumedPpm, forgetsDuration, random } = this.#options;
     node.boot++;
     const { nodeId, storageId, boot } = node;
@@ -207,7 +207,7 @@ export class LeaseWorld {
       stored: node.meta === undefined ? undefined : { groupIdx: 0, meta: node.meta },
       tail: sorted.filter(({ instanceId }) => instanceId > chosenUpTo),
     });
-    node.life = {
+    node.incarnation = {
       identity,
       replica,
       support,
@@ -224,23 +224,23 @@ export class LeaseWorld {
     };
     if (chosenUpTo > 0) replica.executed(chosenUpTo, { done: [], early: [] });
     this.#turn(node, () => {});
-    this.#pulse(node, node.life);
+    this.#pulse(node, node.incarnation);
   }
 
   crash(node: LeaseNode): void {
-    node.life = undefined;
+    node.incarnation = undefined;
   }
 
   pause(node: LeaseNode): void {
-    if (node.life !== undefined) node.life.paused = true;
+    if (node.incarnation !== undefined) node.incarnation.paused = true;
   }
 
   resume(node: LeaseNode): void {
-    const { life } = node;
-    if (life?.paused !== true) return;
-    life.paused = false;
-    life.graceUntilMs = this.readingOf(node) + this.#options.durationMs / 10;
-    for (const act of life.backlog.splice(0)) this.#turn(node, act);
+    const { incarnation } = node;
+    if (incarnation?.paused !== true) return;
+    incarnation.paused = false;
+    incarnation.graceUntilMs = this.readingOf(node) + this.#options.durationMs / 10;
+    for (const act of incarnation.backlog.splice(0)) this.#turn(node, act);
   }
 
   /** Tells a node to stop cleanly. It is taken down when it reports that it may be. */
@@ -252,15 +252,15 @@ export class LeaseWorld {
   }
 
   input(node: LeaseNode, act: (replica: Replica, support: Support, readingMs: number) => void): void {
-    const { life } = node;
-    if (life === undefined) return;
-    const run = (): void => act(life.replica, life.support, this.readingOf(node));
-    if (life.paused) life.backlog.push(run);
+    const { incarnation } = node;
+    if (incarnation === undefined) return;
+    const run = (): void => act(incarnation.replica, incarnation.support, this.readingOf(node));
+    if (incarnation.paused) incarnation.backlog.push(run);
     else this.#turn(node, run);
   }
 
   leader(): LeaseNode | undefined {
-    return this.nodes.find(({ life }) => life?.replica.view.role === 'leader');
+    return this.nodes.find(({ incarnation }) => incarnation?.replica.view.role === 'leader');
   }
 
   propose(node: LeaseNode): void {
@@ -273,7 +273,7 @@ export class LeaseWorld {
     members: readonly number[],
     disks: ReadonlyMap<number, string> = new Map(),
   ): void {
-    const view = node.life?.replica.view;
+    const view = node.incarnation?.replica.view;
     if (view?.role !== 'leader') return;
     const { gid, version } = view.configuration;
     const change = {
@@ -316,22 +316,22 @@ export class LeaseWorld {
   }
 
   /** Regular duties of a process: heartbeats, withdrawal of support, deadlines and campaigns. */
-  #pulse(node: LeaseNode, life: Life): void {
-    if (node.life !== life) return;
+  #pulse(node: LeaseNode, incarnation: Incarnation): void {
+    if (node.incarnation !== incarnation) return;
     this.at(this.#options.random.between(0.3, 1) * (this.#options.durationMs / 25), () =>
-      this.#pulse(node, life),
+      this.#pulse(node, incarnation),
     );
-    if (life.paused) return;
-    this.#turn(node, () => this.#duties(node, life));
+    if (incarnation.paused) return;
+    this.#turn(node, () => this.#duties(node, incarnation));
   }
 
-  #duties(node: LeaseNode, life: Life): void {
+  #duties(node: LeaseNode, incarnation: Incarnation): void {
     const { random, durationMs } = this.#options;
-    const { replica, support } = life;
+    const { replica, support } = incarnation;
     const readingMs = this.readingOf(node);
-    const isInGrace = readingMs < life.graceUntilMs;
-    if (readingMs >= life.beatMs && !node.hung) {
-      life.beatMs = readingMs + durationMs / 10;
+    const isInGrace = readingMs < incarnation.graceUntilMs;
+    if (readingMs >= incarnation.beatMs && !node.hung) {
+      incarnation.beatMs = readingMs + durationMs / 10;
       support.beat(
         this.nodes.map(({ nodeId }) => nodeId).filter((nodeId) => nodeId !== node.nodeId),
         readingMs,
@@ -341,44 +341,44 @@ export class LeaseWorld {
     if (replica.deadlineMs <= readingMs) replica.tick();
     const { role, leader } = replica.view;
     const isUnled = !this.calm && leader === 0 && role === 'follower' && !isInGrace;
-    if (isUnled && readingMs >= life.campaignMs) {
-      life.campaignMs = readingMs + random.between(0.1, 1) ** 3 * durationMs * 0.5;
+    if (isUnled && readingMs >= incarnation.campaignMs) {
+      incarnation.campaignMs = readingMs + random.between(0.1, 1) ** 3 * durationMs * 0.5;
       replica.campaign();
     }
   }
 
   /** One turn of a node: an input, and everything that follows from it. */
   #turn(node: LeaseNode, act: () => void): void {
-    const { life } = node;
-    if (life === undefined) return;
-    life.replica.clock(this.readingOf(node), 0);
+    const { incarnation } = node;
+    if (incarnation === undefined) return;
+    incarnation.replica.clock(this.readingOf(node), 0);
     act();
     for (let round = 0; ; round++) {
       if (round === ROUNDS_MAX) throw new LeaseViolation(`node ${node.nodeId} does not come to rest`);
-      const again = this.#performSupport(node, life);
+      const again = this.#performSupport(node, incarnation);
       const more = this.#perform(
         node,
-        life,
-        life.replica.take(() => this.readingOf(node)),
+        incarnation,
+        incarnation.replica.take(() => this.readingOf(node)),
       );
       if (!again && !more) return;
     }
   }
 
-  #performSupport(node: LeaseNode, life: Life): boolean {
-    const { sends, events, record } = life.support.take();
+  #performSupport(node: LeaseNode, incarnation: Incarnation): boolean {
+    const { sends, events, record } = incarnation.support.take();
     for (const { to, message } of sends) this.#post(node, to, { pair: message });
     for (const event of events) {
-      if (event.kind === 'granted') life.replica.peerUp(event.nodeId, event.storageId);
-      else if (event.kind === 'withdrawn') life.replica.peerDown(event.nodeId);
-      else if (event.kind === 'stoppedCleanly') this.#stopped(node, life);
-      else if (event.kind !== 'supports') life.replica.supportChanged(event.nodeId);
+      if (event.kind === 'granted') incarnation.replica.peerUp(event.nodeId, event.storageId);
+      else if (event.kind === 'withdrawn') incarnation.replica.peerDown(event.nodeId);
+      else if (event.kind === 'stoppedCleanly') this.#stopped(node, incarnation);
+      else if (event.kind !== 'supports') incarnation.replica.supportChanged(event.nodeId);
     }
     if (record !== undefined) {
       this.at(this.#options.random.between(0.1, 2), () => {
-        if (node.life !== life) return;
+        if (node.incarnation !== incarnation) return;
         node.nodeRecord = new Uint8Array(record);
-        this.#turn(node, () => life.support.persisted());
+        this.#turn(node, () => incarnation.support.persisted());
       });
     }
     return events.length > 0;
@@ -388,32 +388,32 @@ export class LeaseWorld {
    * Takes the node down at the end of its turn, and restarts it soon. This detects nodes that still count on its
    * support.
    */
-  #stopped(node: LeaseNode, life: Life): void {
+  #stopped(node: LeaseNode, incarnation: Incarnation): void {
     this.at(0, () => {
-      if (node.life !== life) return;
+      if (node.incarnation !== incarnation) return;
       this.counts.cleanStops++;
       this.crash(node);
       this.at(this.#options.random.between(1, 50), () => this.start(node));
     });
   }
 
-  #perform(node: LeaseNode, life: Life, effects: Effects): boolean {
+  #perform(node: LeaseNode, incarnation: Incarnation, effects: Effects): boolean {
     let acted = false;
-    if (effects.write !== undefined) life.unsynced.push(effects.write);
+    if (effects.write !== undefined) incarnation.unsynced.push(effects.write);
     this.#sync(node);
     for (const { instanceId, value } of effects.chosen) {
       this.#watch.concluded(instanceId, value);
-      life.waiting.push({ instanceId, value, after: effects.chosenAfter });
+      incarnation.waiting.push({ instanceId, value, after: effects.chosenAfter });
     }
     for (const send of effects.sends) {
-      if (send.after > life.durable) life.held.push(send);
-      else acted = this.#route(node, life, send) || acted;
+      if (send.after > incarnation.durable) incarnation.held.push(send);
+      else acted = this.#route(node, incarnation, send) || acted;
     }
     for (const load of effects.loads) {
       const records = [...node.records.values()]
         .filter(({ instanceId }) => instanceId >= load.from && instanceId <= load.to)
         .toSorted((a, b) => a.instanceId - b.instanceId);
-      life.replica.loaded(load, records);
+      incarnation.replica.loaded(load, records);
       acted = true;
     }
     for (const { readId, instanceId } of effects.reads)
@@ -421,56 +421,57 @@ export class LeaseWorld {
     for (const event of effects.events) {
       if (event.kind === 'leaderChange' && event.leader === node.nodeId) this.counts.leaders++;
     }
-    return this.#release(node, life) || acted;
+    return this.#release(node, incarnation) || acted;
   }
 
   #sync(node: LeaseNode): void {
-    const { life } = node;
-    if (life === undefined || life.syncing || node.hung || life.unsynced.length === 0) return;
-    life.syncing = true;
-    const writes = life.unsynced.splice(0);
+    const { incarnation } = node;
+    if (incarnation === undefined || incarnation.syncing || node.hung || incarnation.unsynced.length === 0)
+      return;
+    incarnation.syncing = true;
+    const writes = incarnation.unsynced.splice(0);
     this.at(this.#options.random.between(0.1, 2), () => {
-      if (node.life !== life) return;
-      life.syncing = false;
+      if (node.incarnation !== incarnation) return;
+      incarnation.syncing = false;
       for (const write of writes) {
         for (const record of write.records) node.records.set(record.instanceId, record);
         if (write.meta !== undefined) node.meta = write.meta;
-        life.durable = write.seq;
+        incarnation.durable = write.seq;
       }
-      const go = (): void => void this.#release(node, life);
-      if (life.paused) life.backlog.push(go);
+      const go = (): void => void this.#release(node, incarnation);
+      if (incarnation.paused) incarnation.backlog.push(go);
       else this.#turn(node, go);
       this.#sync(node);
     });
   }
 
-  #release(node: LeaseNode, life: Life): boolean {
+  #release(node: LeaseNode, incarnation: Incarnation): boolean {
     let acted = false;
-    const due = life.held.filter(({ after }) => after <= life.durable);
-    life.held = life.held.filter(({ after }) => after > life.durable);
-    for (const send of due) acted = this.#route(node, life, send) || acted;
-    while (life.waiting[0] !== undefined && life.waiting[0].after <= life.durable) {
-      const { instanceId, value } = life.waiting.shift()!;
+    const due = incarnation.held.filter(({ after }) => after <= incarnation.durable);
+    incarnation.held = incarnation.held.filter(({ after }) => after > incarnation.durable);
+    for (const send of due) acted = this.#route(node, incarnation, send) || acted;
+    while (incarnation.waiting[0] !== undefined && incarnation.waiting[0].after <= incarnation.durable) {
+      const { instanceId, value } = incarnation.waiting.shift()!;
       const done = decodeBatch(value)
-        .proposals.filter(({ nodeId, boot }) => nodeId === node.nodeId && boot === life.identity.boot)
+        .proposals.filter(({ nodeId, boot }) => nodeId === node.nodeId && boot === incarnation.identity.boot)
         .map(({ seq }) => seq);
-      life.replica.executed(instanceId, { done, early: [] });
+      incarnation.replica.executed(instanceId, { done, early: [] });
       acted = true;
     }
     return acted;
   }
 
-  #route(node: LeaseNode, life: Life, { to, gid, message }: Send): boolean {
+  #route(node: LeaseNode, incarnation: Incarnation, { to, gid, message }: Send): boolean {
     if (to !== node.nodeId) {
       this.#post(node, to, { message, gid });
       return false;
     }
-    life.replica.receive(life.identity, message, gid);
+    incarnation.replica.receive(incarnation.identity, message, gid);
     return true;
   }
 
   #post(node: LeaseNode, to: number, letter: Content): void {
-    const from = node.life?.identity;
+    const from = node.incarnation?.identity;
     if (from === undefined) return;
     const isPair = 'pair' in letter;
     const seen = { from: node.nodeId, to, message: isPair ? letter.pair : letter.message, isPair };
@@ -493,7 +494,7 @@ export class LeaseWorld {
   #check(): void {
     const holders: Holder[] = [];
     for (const node of this.nodes) {
-      const { replica } = node.life ?? {};
+      const { replica } = node.incarnation ?? {};
       const readingMs = this.readingOf(node);
       if (replica?.holdsLease(readingMs) !== true) continue;
       holders.push({ nodeId: node.nodeId, leaseIndex: replica.leaseIndex(readingMs) });

@@ -114,7 +114,7 @@ export const deedsOf = (
     proposed: [...proposed].map(([key, value]) => ({ key, value })),
     votes: accepted.map(({ instanceId, ballot, value }) => ({
       nodeId: node.nodeId,
-      disk: storageIdOf(node.nodeId, node.life),
+      disk: storageIdOf(node.nodeId, node.incarnation),
       instanceId,
       ballot,
       value: valueOf(value),

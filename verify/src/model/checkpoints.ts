@@ -35,12 +35,12 @@ export const mayClean = (node: ModelNode): boolean =>
   node.cleans > 0 && node.state !== undefined && node.executedUpTo >= node.state.learner.minChosen;
 
 export const shippedTo = (
-  { nodeId, life, state }: ModelNode,
+  { nodeId, incarnation, state }: ModelNode,
   to: number,
   checkpoint: ModelCheckpoint,
 ): Letter => {
   const message: Shipped = { kind: 'Checkpoint', instanceId: checkpoint.base.instanceId, checkpoint };
-  const from = { nodeId, storageId: storageIdOf(nodeId, life) };
+  const from = { nodeId, storageId: storageIdOf(nodeId, incarnation) };
   const gid = state?.configuration.gid ?? 0;
   // No replica receives this message. It is a letter only because it travels like one.
   return { from, to, gid, message: message as unknown as Message };
@@ -98,9 +98,10 @@ export const nothingExecuted = (): Pick<ModelNode, 'executedUpTo' | 'table' | 'c
 });
 
 /** The own pending seqs that a checkpoint covers. */
-export const settledBy = ({ state, table, nodeId, boot, life }: ModelNode): number[] => {
+export const settledBy = ({ state, table, nodeId, boot, incarnation }: ModelNode): number[] => {
   const row = table.get(nodeId);
-  if (state === undefined || row?.storageId !== storageIdOf(nodeId, life) || row.boot !== boot) return [];
+  if (state === undefined || row?.storageId !== storageIdOf(nodeId, incarnation) || row.boot !== boot)
+    return [];
   const seqs: number[] = [];
   for (const { firstSeq, requests } of state.session.units) {
     for (let seq = firstSeq; seq < firstSeq + requests.length; seq++) if (seq <= row.last) seqs.push(seq);

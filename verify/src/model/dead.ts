@@ -14,7 +14,7 @@
  * | `Prepare`, `Accept`, `ProposerSendSuccess` | its sender has left the ballot, and its receiver has promised more |
  * | a checkpoint | its receiver knows everything in it, and cannot forget it |
  * | any letter | its receiver is down for good |
- * | `SendNewValueReply` | it answers an earlier life of its receiver |
+ * | `SendNewValueReply` | it answers an earlier incarnation of its receiver |
  *
  * One effect is ignored. A late `Accept` or `ProposerSendSuccess` of an old ballot could remind a node to ask again, if
  * it has heard of more than it knows and has nobody left to ask. Without this effect, the letter counts as lost.
@@ -53,7 +53,7 @@ export const isLeft = ({ from, message }: Letter, node: ModelNode): boolean =>
   from.storageId !== diskOf(node) ||
   ('ballot' in message && !holds(node, message.ballot) && promisedOnDisk(node) >= message.ballot);
 
-const diskOf = ({ nodeId, life }: ModelNode): string => storageIdOf(nodeId, life);
+const diskOf = ({ nodeId, incarnation }: ModelNode): string => storageIdOf(nodeId, incarnation);
 
 const ANSWERS = ['PrepareDryRunReply', 'PrepareReply', 'AcceptReply', 'ProposerSendSuccessReply'] as const;
 type Answer = { [K in (typeof ANSWERS)[number]]: MessageOf<K> }[(typeof ANSWERS)[number]];

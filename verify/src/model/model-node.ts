@@ -39,7 +39,7 @@ export interface ModelNode {
   campaigns: number;
   boot: number;
   /** The number of the node's present disk, from 1 on, and how many more disks it may lose. */
-  life: number;
+  incarnation: number;
   wipes: number;
   /** How often the node may still delete its replica. */
   deletions: number;

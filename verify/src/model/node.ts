@@ -45,7 +45,7 @@ export type NodeStep =
   | { readonly kind: 'deliver'; readonly letter: Letter }
   | { readonly kind: 'campaign' | 'timeout' | 'loseLeader' | 'sync' | 'slow' | 'crash' | 'restart' }
   | { readonly kind: 'wipe' | 'delete' | 'clean' | 'read' | DutyKind }
-  | { readonly kind: 'peerUp'; readonly peer: number; readonly life: number }
+  | { readonly kind: 'peerUp'; readonly peer: number; readonly incarnation: number }
   | { readonly kind: 'peerDown'; readonly peer: number };
 
 const isDuty = (kind: string): kind is DutyKind => dutyKinds.some((each) => each === kind);
@@ -72,13 +72,13 @@ class Turn {
     this.#core = core;
     this.#setup = setup;
     this.#node = node;
-    const { initialMembers, founders } = optionsOf(setup, node.nodeId, node.boot, node.life);
+    const { initialMembers, founders } = optionsOf(setup, node.nodeId, node.boot, node.incarnation);
     this.#configuration =
       node.state?.configuration ??
       storedConfiguration(node) ??
       initialConfiguration(initialMembers, 0, founders);
     if (node.state !== undefined) {
-      const options = optionsOf(setup, node.nodeId, node.boot, node.life);
+      const options = optionsOf(setup, node.nodeId, node.boot, node.incarnation);
       this.#replica = new core.Replica(options, { stored: undefined, tail: [] }, node.state);
     }
   }
@@ -100,7 +100,7 @@ class Turn {
 
   #input(replica: Replica, step: NodeStep): void {
     if (step.kind === 'deliver') this.#deliver(replica, step.letter);
-    else if (step.kind === 'peerUp') replica.peerUp(step.peer, storageIdOf(step.peer, step.life));
+    else if (step.kind === 'peerUp') replica.peerUp(step.peer, storageIdOf(step.peer, step.incarnation));
     else if (step.kind === 'peerDown') replica.peerDown(step.peer);
     else if (step.kind === 'timeout') replica.tick();
     else if (step.kind === 'loseLeader') this.#loseLeader(replica);
@@ -155,8 +155,8 @@ class Turn {
   }
 
   #propose(replica: Replica): void {
-    const { nodeId, boot, life } = this.#node;
-    if (life > 1 || (boot > 1 && !this.#setup.wishesAgain)) return;
+    const { nodeId, boot, incarnation } = this.#node;
+    if (incarnation > 1 || (boot > 1 && !this.#setup.wishesAgain)) return;
     for (const wish of this.#setup.wishes.get(nodeId) ?? []) {
       replica.propose([requestOf(this.#core, nodeId, boot, wish)]);
     }
@@ -172,7 +172,7 @@ class Turn {
     this.#crash();
     node.disk = { meta: undefined, records: new Map(), checkpoints: [] };
     node.boot = 0;
-    node.life++;
+    node.incarnation++;
     node.wipes--;
     this.#replica = undefined;
   }
@@ -197,7 +197,7 @@ class Turn {
   #restart(): void {
     const node = this.#node;
     node.boot++;
-    const options = optionsOf(this.#setup, node.nodeId, node.boot, node.life);
+    const options = optionsOf(this.#setup, node.nodeId, node.boot, node.incarnation);
     const { meta, records } = node.disk;
     const sorted = [...records.values()].toSorted((a, b) => a.instanceId - b.instanceId);
     const chosenUpTo = meta?.chosenUpTo ?? 0;
@@ -273,8 +273,8 @@ class Turn {
   }
 
   #route(replica: Replica, send: Send): boolean {
-    const { nodeId, disk, life } = this.#node;
-    const from = { nodeId, storageId: storageIdOf(nodeId, life) };
+    const { nodeId, disk, incarnation } = this.#node;
+    const from = { nodeId, storageId: storageIdOf(nodeId, incarnation) };
     this.#watch.sent({ ...from, disk }, send.message);
     if (send.to === nodeId) {
       replica.receive(from, send.message, send.gid);
@@ -289,7 +289,7 @@ class Turn {
     const node = this.#node;
     for (const write of node.unsynced.splice(0, count)) {
       this.#watch.durable(
-        { nodeId: node.nodeId, storageId: storageIdOf(node.nodeId, node.life), disk: node.disk },
+        { nodeId: node.nodeId, storageId: storageIdOf(node.nodeId, node.incarnation), disk: node.disk },
         write,
       );
       for (const record of write.records) node.disk.records.set(record.instanceId, record);
@@ -367,7 +367,16 @@ const storedConfiguration = ({ disk }: ModelNode): Configuration | undefined => 
 };
 
 type Kept =
-  'nodeId' | 'campaigns' | 'boot' | 'life' | 'wipes' | 'deletions' | 'duties' | 'cleans' | 'reads' | 'disk';
+  | 'nodeId'
+  | 'campaigns'
+  | 'boot'
+  | 'incarnation'
+  | 'wipes'
+  | 'deletions'
+  | 'duties'
+  | 'cleans'
+  | 'reads'
+  | 'disk';
 
 /** The state of a node without a process. */
 const notRunning = ({ unsynced }: ModelSetup): Omit<ModelNode, Kept> => ({
@@ -391,7 +400,7 @@ export const initialNode = (core: Core, setup: ModelSetup, nodeId: number): Mode
     nodeId,
     campaigns: setup.campaigns.get(nodeId) ?? 0,
     boot: 0,
-    life: 1,
+    incarnation: 1,
     wipes: setup.wipes.get(nodeId) ?? 0,
     deletions: setup.returning?.nodeId === nodeId ? 1 : 0,
     duties: setup.duties,

@@ -8,8 +8,12 @@ import type { ModelNode, ReadDeed } from './model-node.ts';
 /** For each read that waits, the last instance that was concluded when it began. */
 export type OpenReads = ReadonlyMap<string, number>;
 
-export const readDeed = ({ nodeId, life, boot }: ModelNode, readId: number, index?: number): ReadDeed => ({
-  read: `${nodeId}.${life}.${boot}.${readId}`,
+export const readDeed = (
+  { nodeId, incarnation, boot }: ModelNode,
+  readId: number,
+  index?: number,
+): ReadDeed => ({
+  read: `${nodeId}.${incarnation}.${boot}.${readId}`,
   index,
 });
 

@@ -18,7 +18,7 @@
  */
 
 import { ballotNode, ballotRound, votersOf } from '@gaios/core';
-import { lifeOf, type Letter } from '../lab/lab.ts';
+import { incarnationOf, type Letter } from '../lab/lab.ts';
 import { describeValue } from './check.ts';
 import type { ModelNode } from './model-node.ts';
 import type { Space } from './space.ts';
@@ -29,14 +29,14 @@ export const describeBallot = (ballot: number): string => `${ballotRound(ballot)
 /** Describes a letter, with everything that distinguishes it from others between the same nodes. */
 export const describeLetter = ({ from, to, message }: Letter): string => {
   const { kind, ...fields } = message;
-  const asked = 'proposer' in message ? lives(message.proposer) : '';
-  return [`${kind} ${from.nodeId}${lives(from.storageId)}>${to}${asked}`, ...describeFields(fields)]
+  const asked = 'proposer' in message ? incarnations(message.proposer) : '';
+  return [`${kind} ${from.nodeId}${incarnations(from.storageId)}>${to}${asked}`, ...describeFields(fields)]
     .join(', ')
     .replace(', ', ' ');
 };
 
 /** One mark for each disk that the node had lost before. */
-const lives = (storageId: string): string => "'".repeat(lifeOf(storageId) - 1);
+const incarnations = (storageId: string): string => "'".repeat(incarnationOf(storageId) - 1);
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -161,9 +161,14 @@ export const tuningOf = ({ windowInstances, trails }: ModelSetup): ReplicaTuning
   announceDelayMs: trails ? LATER_MS : 0,
 });
 
-export const optionsOf = (setup: ModelSetup, nodeId: number, boot: number, life: number): ReplicaOptions => ({
+export const optionsOf = (
+  setup: ModelSetup,
+  nodeId: number,
+  boot: number,
+  incarnation: number,
+): ReplicaOptions => ({
   groupIdx: 0,
-  self: { nodeId, storageId: storageIdOf(nodeId, life), boot },
+  self: { nodeId, storageId: storageIdOf(nodeId, incarnation), boot },
   initialMembers: initialMembers(setup),
   founders:
     setup.record?.unaware.includes(nodeId) === false

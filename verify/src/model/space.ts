@@ -205,11 +205,11 @@ export class Space {
 
   /** The letter by which a candidate asks the node at a position in its dry run. */
   question(node: number, at: number): number {
-    const { nodeId, state, life } = this.node(node);
+    const { nodeId, state, incarnation } = this.node(node);
     if (state === undefined) throw new RangeError(`node ${nodeId} is down`);
     const { ballot, from } = state.proposer;
     return this.internLetter({
-      from: { nodeId, storageId: storageIdOf(nodeId, life) },
+      from: { nodeId, storageId: storageIdOf(nodeId, incarnation) },
       to: this.nodeIds[at] as number,
       gid: state.configuration.gid,
       message: { kind: 'PrepareDryRun', ballot, from },
@@ -243,9 +243,9 @@ export class Space {
 
   /** A node learns that a peer is up, and which disk the peer has. */
   peerUp(node: number, peer: number): Transition {
-    const { nodeId, life } = this.node(peer);
-    const code = PEER_UP + (life - 1) * NODES_MAX + nodeId;
-    return this.#transition(node, code, () => ({ kind: 'peerUp', peer: nodeId, life }));
+    const { nodeId, incarnation } = this.node(peer);
+    const code = PEER_UP + (incarnation - 1) * NODES_MAX + nodeId;
+    return this.#transition(node, code, () => ({ kind: 'peerUp', peer: nodeId, incarnation }));
   }
 
   peerDown(node: number, peer: number): Transition {

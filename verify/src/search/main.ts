@@ -12,8 +12,8 @@ import { makeTemporaryFolder } from './temporary-folder.ts';
 import { Totals } from './totals.ts';
 import { runChecked, type WorkloadName } from './workloads.ts';
 
-/** Each trial of a long run may take a minute. */
-const LONG_TRIALS_MAX = 20;
+/** Each attempt of a long run may take a minute. */
+const LONG_ATTEMPTS_MAX = 20;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -41,9 +41,13 @@ const describeDraw = (workload: WorkloadName, scenario: Scenario): string => {
 
 const shrinkAndPrint = async (scenario: Scenario, workload: WorkloadName): Promise<void> => {
   say('shrinking ...');
-  const trial = async (each: Scenario): Promise<string | undefined> =>
+  const attempt = async (each: Scenario): Promise<string | undefined> =>
     (await runChecked(workload, each)).failure?.check;
-  const small = await shrink(scenario, trial, workload === 'hours' ? { trialsMax: LONG_TRIALS_MAX } : {});
+  const small = await shrink(
+    scenario,
+    attempt,
+    workload === 'hours' ? { attemptsMax: LONG_ATTEMPTS_MAX } : {},
+  );
   say(
     workload === 'kv'
       ? `a smaller run that fails the same check; check it in under verify/scenarios/sim, replay it with pnpm sim --scenario:`

@@ -52,8 +52,8 @@ export const lagView = (world: World, statuses: Statuses): LagSeen[] =>
   });
 
 /** Includes the number of clock jumps. A jump is over at once, but may cost the node everything that it leads. */
-const conditionOf = ({ isUp, isSound, life, machineClock }: SimNode): string =>
-  isUp ? `${life}${isSound ? '' : '!'} ${machineClock.jumps}` : '-';
+const conditionOf = ({ isUp, isSound, incarnation, machineClock }: SimNode): string =>
+  isUp ? `${incarnation}${isSound ? '' : '!'} ${machineClock.jumps}` : '-';
 
 /**
  * Whether leaders still have work to do: a change is under way, a running member does not know the latest

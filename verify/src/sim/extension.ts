@@ -36,7 +36,9 @@ export class RunExtension implements Extension {
   constructor(scenario: Scenario, { hasClass, clocksGoOn }: Record<'hasClass' | 'clocksGoOn', boolean>) {
     this.#scenario = scenario;
     this.#clocksGoOn = clocksGoOn;
-    this.workload = new KvWorkload({ machines: hasClass ? 1 : (scenario.checkpoints?.machines[0]?.length ?? 1) });
+    this.workload = new KvWorkload({
+      machines: hasClass ? 1 : (scenario.checkpoints?.machines[0]?.length ?? 1),
+    });
   }
 
   get counts(): ProtocolCounts {
@@ -69,7 +71,8 @@ export class RunExtension implements Extension {
 
   machinesOf(node: SimNode, groupIdx: number): StateMachine[] {
     const { checkpoints: plan, durable = 0 } = this.#scenario;
-    if (plan === undefined) return [new KvMachine(durable === 0 ? undefined : this.#fileOf(node, groupIdx, durable))];
+    if (plan === undefined)
+      return [new KvMachine(durable === 0 ? undefined : this.#fileOf(node, groupIdx, durable))];
     const { files } = node.checkpoints;
     if (files === undefined) throw new Error('a machine with checkpoints needs a volume');
     return checkpointMachines(plan, groupIdx, {

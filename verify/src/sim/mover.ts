@@ -6,7 +6,13 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Node, TargetMember } from 'gaios';
-import { placementOf, votersIn, type Operator, type OperatorParts, type SimNode } from '@gaios/testkit/internal';
+import {
+  placementOf,
+  votersIn,
+  type Operator,
+  type OperatorParts,
+  type SimNode,
+} from '@gaios/testkit/internal';
 import type { Readmissions } from './checkers/readmissions.ts';
 
 interface Move {

@@ -18,7 +18,16 @@ import type { Readmissions } from './checkers/readmissions.ts';
 import { Shipping } from './checkers/shipping.ts';
 import { AgreedTime } from './checkers/time.ts';
 import { clusterView, holdersOf, lagView } from './cluster-view.ts';
-import { groupMessagesIn, leaderlessLimitMs, textOfValue, type ChangeEnd, type ChangeRequest, type Observer, type WatchedNode, type World } from '@gaios/testkit/internal';
+import {
+  groupMessagesIn,
+  leaderlessLimitMs,
+  textOfValue,
+  type ChangeEnd,
+  type ChangeRequest,
+  type Observer,
+  type WatchedNode,
+  type World,
+} from '@gaios/testkit/internal';
 import { Statuses } from './statuses.ts';
 import { timeFacts } from './time-facts.ts';
 
@@ -59,8 +68,17 @@ export class ProtocolChecks implements Observer {
     this.#memberships = new Memberships(logs);
     this.#changes = new Changes(logs);
     this.#joins = new Joins(logs);
-    this.#shipping = new Shipping({ nowMs: () => world.nowMs, holdMs: world.optionOf('checkpointHoldMs'), clocksGoOn });
-    this.#deletions = new Deletions({ logs, shipping: this.#shipping, checkpoints: world.checkpoints, fail: (error) => world.watcher.fail(error) });
+    this.#shipping = new Shipping({
+      nowMs: () => world.nowMs,
+      holdMs: world.optionOf('checkpointHoldMs'),
+      clocksGoOn,
+    });
+    this.#deletions = new Deletions({
+      logs,
+      shipping: this.#shipping,
+      checkpoints: world.checkpoints,
+      fail: (error) => world.watcher.fail(error),
+    });
     this.#time = clocksGoOn ? new AgreedTime(timeFacts(world, world.optionOf('maxClockSkewMs'))) : undefined;
   }
 
@@ -69,15 +87,18 @@ export class ProtocolChecks implements Observer {
   }
 
   started(node: WatchedNode, running: Node): void {
-    const [{ watcher }, { life }] = [this.#world, node];
+    const [{ watcher }, { incarnation }] = [this.#world, node];
     running.on('masterChange', ({ groupIdx, node: master, version }) =>
-      watcher.check(() => this.#masters.told(life, groupIdx, master, version)),
+      watcher.check(() => this.#masters.told(incarnation, groupIdx, master, version)),
     );
     running.on('membershipChange', ({ groupIdx, members, version }) =>
       watcher.check(() => this.#memberships.told(node, groupIdx, version, members)),
     );
-    running.on('membershipProgress', (event) => watcher.check(() => this.#changes.progress(life, event.groupIdx, event)));
-    for (const { groupIdx, executedUpTo } of running.status().groups) this.#joins.executed(node, groupIdx, executedUpTo);
+    running.on('membershipProgress', (event) =>
+      watcher.check(() => this.#changes.progress(incarnation, event.groupIdx, event)),
+    );
+    for (const { groupIdx, executedUpTo } of running.status().groups)
+      this.#joins.executed(node, groupIdx, executedUpTo);
     this.#deletions.started(node, running);
   }
 
@@ -105,14 +126,15 @@ export class ProtocolChecks implements Observer {
     if (isOn && decoded?.kind === 'checkpoint') this.#shipping.received(node, from, decoded.message);
     if (decoded?.kind !== 'facts' || decoded.message.kind !== 'Facts') return;
     const { groupIdx, gid, chosenUpTo, configuration } = decoded.message;
-    if (configuration.length > 0) this.#joins.told(node.life, groupIdx, decodeMembership(configuration));
+    if (configuration.length > 0)
+      this.#joins.told(node.incarnation, groupIdx, decodeMembership(configuration));
     // The log of another incarnation of the group is of no use to a receiver.
     if (gid === this.#logs[groupIdx]?.gid) this.#shipping.told(node, from, { groupIdx, chosenUpTo });
   }
 
-  dropped({ nodeId, life, disk }: WatchedNode, groupIdx: number): void {
+  dropped({ nodeId, incarnation, disk }: WatchedNode, groupIdx: number): void {
     this.#readmissions.dropped(nodeId, disk.storageId, groupIdx);
-    for (const checker of [this.#progress, this.#shipping]) checker.dropped(life, groupIdx);
+    for (const checker of [this.#progress, this.#shipping]) checker.dropped(incarnation, groupIdx);
   }
 
   written(node: WatchedNode, write: GroupWrite, chosenBefore: number): void {
@@ -134,13 +156,13 @@ export class ProtocolChecks implements Observer {
     this.#joins.executed(node, groupIdx, executedUpTo);
   }
 
-  changeAsked({ nodeId, life, disk }: WatchedNode, { options, ...request }: ChangeRequest): void {
+  changeAsked({ nodeId, incarnation, disk }: WatchedNode, { options, ...request }: ChangeRequest): void {
     const { nowMs } = this.#world;
     const { storageId, boot } = disk;
     this.#readmissions.requested(disk, request.groupIdx);
     if (options.force === true) this.#joins.forced(disk, request.groupIdx);
     const limitMs = nowMs + (options.timeoutMs ?? 0) + LATE_MS;
-    this.#changes.began({ ...request, nodeId, life, storageId, boot, calledMs: nowMs, limitMs });
+    this.#changes.began({ ...request, nodeId, incarnation, storageId, boot, calledMs: nowMs, limitMs });
   }
 
   changeWaits(id: number): void {
@@ -152,7 +174,7 @@ export class ProtocolChecks implements Observer {
     else this.#changes.ended(id, end);
   }
 
-  isToldOutside(node: Pick<WatchedNode, 'nodeId' | 'life'>, groupIdx: number): boolean {
+  isToldOutside(node: Pick<WatchedNode, 'nodeId' | 'incarnation'>, groupIdx: number): boolean {
     return this.#joins.isToldOutside(node, groupIdx);
   }
 
@@ -160,7 +182,8 @@ export class ProtocolChecks implements Observer {
   stepped(): void {
     const world = this.#world;
     if (!world.watcher.leases) return;
-    for (let groupIdx = 0; groupIdx < world.groupCount; groupIdx++) this.leases.held(groupIdx, holdersOf(world, groupIdx));
+    for (let groupIdx = 0; groupIdx < world.groupCount; groupIdx++)
+      this.leases.held(groupIdx, holdersOf(world, groupIdx));
   }
 
   look(known: ReadonlyMap<number, NodeStatus>): void {
@@ -170,7 +193,7 @@ export class ProtocolChecks implements Observer {
     this.leadership.look(world.nowMs, leaderlessLimitMs(world.pace), view);
     this.#lag.look(world.nowMs, world.optionOf('executeLagMs'), view.state, lagView(world, statuses));
     for (const [nodeId, { groups }] of known) {
-      this.#progress.seen(world.node(nodeId).life, groups);
+      this.#progress.seen(world.node(nodeId).incarnation, groups);
       for (const { groupIdx, executedUpTo, checksum, membershipVersion, members } of groups) {
         this.#memberships.known(groupIdx, membershipVersion, members);
         this.#logs[groupIdx]?.checksum(nodeId, executedUpTo, Number.parseInt(checksum, 16));

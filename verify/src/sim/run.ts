@@ -13,10 +13,14 @@ const extension: internal.InternalOptions = {
   [internal.EXTENSION]: (scenario, facts) => new RunExtension(scenario, facts),
 };
 
-export const simulate = <Class extends internal.SimulatedClass>(options: sim.SimulateOptions<Class>): Promise<SimulationReport> =>
-  sim.simulate({ ...options, ...extension }) as Promise<SimulationReport>;
+export const simulate = <Class extends internal.SimulatedClass>(
+  options: sim.SimulateOptions<Class>,
+): Promise<SimulationReport> => sim.simulate({ ...options, ...extension }) as Promise<SimulationReport>;
 
-export const runScenario = <Class extends internal.SimulatedClass>(scenario: sim.Scenario, options?: sim.RunOptions<Class>): Promise<SimulationReport> =>
+export const runScenario = <Class extends internal.SimulatedClass>(
+  scenario: sim.Scenario,
+  options?: sim.RunOptions<Class>,
+): Promise<SimulationReport> =>
   sim.runScenario(scenario, { ...options, ...extension }) as Promise<SimulationReport>;
 
 export const runWithOutsiders = <Class extends internal.SimulatedClass>(

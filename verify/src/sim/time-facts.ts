@@ -14,7 +14,7 @@ interface World extends FaultyWorld {
 const CALM_HEARTBEATS = 6;
 
 /** A node forgets the agreed reading when it restarts or sleeps. */
-const memoryOf = ({ life, machineClock }: SimNode): string => `${life} ${machineClock.sleeps}`;
+const memoryOf = ({ incarnation, machineClock }: SimNode): string => `${incarnation} ${machineClock.sleeps}`;
 
 export const timeFacts = (world: World, maxClockSkewMs: number): TimeFacts => {
   const errorsOf = (nodeId: number): ClockErrors => {

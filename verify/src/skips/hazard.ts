@@ -57,7 +57,7 @@ export class Watchdogs {
       unfinished: this.#notes.get(disk),
       began: (handler, entry) => {
         const run = { ...handler, nodeId, nonce: nonceOf(entry), boot: disk.boot };
-        // A node that checks for mistakes runs the handler twice on trial first. All three runs must end alike.
+        // A node that checks for mistakes makes two dry runs of the handler first. All three runs must end alike.
         let fate: Fate | undefined;
         meetFate = (id) => meet(run, isDead ? 'overflow' : (fate ??= this.#fateOf(run, id)));
       },

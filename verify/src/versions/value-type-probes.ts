@@ -21,8 +21,10 @@ class Types extends StateMachine<void> {
 }
 
 const valueTypes = async (): Promise<void> => {
-  let [isOld, lives] = [true, 0];
-  const cluster = new TestCluster({ stateMachines: (groupIdx) => pool.machinesFor(groupIdx, '', lives++) });
+  let [isOld, incarnations] = [true, 0];
+  const cluster = new TestCluster({
+    stateMachines: (groupIdx) => pool.machinesFor(groupIdx, '', incarnations++),
+  });
   const pool: ThreadPool = new ThreadPool({
     threads: { module: 'types.mjs', count: 1 },
     dataDir: undefined,

@@ -94,14 +94,14 @@ describe('operations', () => {
 
   test('replicas may execute the same operations in any interleaving, and again after a restart', () => {
     const operations = proposed('a', 'b');
-    for (const [life, instanceId, value] of [
+    for (const [incarnation, instanceId, value] of [
       ['1.1', 2, 'a'],
       ['2.1', 2, 'a'],
       ['2.1', 3, 'b'],
       ['1.1', 3, 'b'],
       ['1.2', 2, 'a'],
     ] as const) {
-      operations.executed(life, operation(instanceId, value));
+      operations.executed(incarnation, operation(instanceId, value));
     }
     expect([operations.count(0), operations.countOf('1.1', 0), operations.countOf('1.2', 0)]).toEqual([
       2, 2, 1,
@@ -263,7 +263,7 @@ describe('reads', () => {
     groupIdx: 0,
     level: 'linearizable',
     calledMs: 100,
-    life: '1.1',
+    incarnation: '1.1',
     isBarrier: false,
     boundMs: 0,
     sawUpTo: 0,
@@ -273,7 +273,7 @@ describe('reads', () => {
   const seen = (leases = true, executedUpTo = 10): Reads => {
     const reads = new Reads({
       leases,
-      hasExecuted: (_life, _group, instanceId) => instanceId <= executedUpTo,
+      hasExecuted: (_incarnation, _group, instanceId) => instanceId <= executedUpTo,
     });
     for (const [instanceId, atMs] of [
       [5, 50],
@@ -322,20 +322,20 @@ describe('reads', () => {
   test('a later read must include what an earlier answer has shown', () => {
     const reads = seen();
     answer(reads, 9, { level: 'local' });
-    expect(() => answer(reads, 8, { id: 1, life: '2.1' })).toThrow(/9 was seen before/);
+    expect(() => answer(reads, 8, { id: 1, incarnation: '2.1' })).toThrow(/9 was seen before/);
   });
 
-  test('answers do not go back within one life of a node, but may do so in another', () => {
+  test('answers do not go back within one incarnation of a node, but may do so in another', () => {
     const reads = seen();
     answer(reads, 5, { level: 'local' });
-    expect(() => answer(reads, 4, { level: 'local', life: '1.2' })).not.toThrow();
+    expect(() => answer(reads, 4, { level: 'local', incarnation: '1.2' })).not.toThrow();
     expect(() => answer(reads, 4, { level: 'local', isBarrier: true })).not.toThrow();
     expect(() => answer(reads, 4, { level: 'local' })).toThrow(/and one before it at 5/);
   });
 
-  test('an answer beyond what its node has executed, or to a session of another life of the group', () => {
+  test('an answer beyond what its node has executed, or to a session of another incarnation of the group', () => {
     expect(() => answer(seen(true, 6), 7)).toThrow(/has not executed/);
-    expect(() => answer(seen(), 7, { level: 'session', isForeign: true })).toThrow(/another life/);
+    expect(() => answer(seen(), 7, { level: 'session', isForeign: true })).toThrow(/another incarnation/);
   });
 
   test.each<[string, boolean, Partial<ReadCall>]>([

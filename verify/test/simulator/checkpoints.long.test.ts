@@ -2,7 +2,15 @@
 
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@gaios/testkit';
-import { checkpointKinds, drawScenario, faultAtlas, Operations, type Fault, type FaultKind, type Scenario } from '@gaios/testkit/sim';
+import {
+  checkpointKinds,
+  drawScenario,
+  faultAtlas,
+  Operations,
+  type Fault,
+  type FaultKind,
+  type Scenario,
+} from '@gaios/testkit/sim';
 import { runScenario, type SimulationReport } from '../../src/sim/run.ts';
 import { Shipping } from '../../src/sim/checkers/shipping.ts';
 import type { CheckpointMessage } from '@gaios/testkit/internal';
@@ -122,8 +130,8 @@ describe('every kind', () => {
 });
 
 describe('shipping', () => {
-  const sender = { nodeId: 1, life: '1.1' };
-  const receiver = { nodeId: 2, life: '2.1' };
+  const sender = { nodeId: 1, incarnation: '1.1' };
+  const receiver = { nodeId: 2, incarnation: '2.1' };
   let nowMs = 0;
   const begun = (): Shipping => {
     nowMs = 0;

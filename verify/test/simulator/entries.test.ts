@@ -12,7 +12,9 @@ const PLAIN_RUN = /import \{[^}]*\b(simulate|runScenario|runWithOutsiders)\b[^}]
 
 test('no search takes its runs from the testkit, where they lack the checkers of consensus; use src/sim/run.ts', () => {
   const sources = new URL('../../src/', import.meta.url);
-  const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.ts'),
+  );
   expect(files).toContain('sim/run.ts');
   expect(files.filter((file) => PLAIN_RUN.test(readFileSync(new URL(file, sources), 'utf8')))).toEqual([]);
 });

@@ -1,6 +1,20 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@gaios/testkit';
-import { drawFaults, drawScenario, faultAtlas, faultKinds, losable, parseScenario, plainKinds, printScenario, shrink, type Fault, type FaultKind, type Scenario, type Shape } from '@gaios/testkit/sim';
+import {
+  drawFaults,
+  drawScenario,
+  faultAtlas,
+  faultKinds,
+  losable,
+  parseScenario,
+  plainKinds,
+  printScenario,
+  shrink,
+  type Fault,
+  type FaultKind,
+  type Scenario,
+  type Shape,
+} from '@gaios/testkit/sim';
 import { runScenario, simulate } from '../../src/sim/run.ts';
 
 const shape: Shape = { voters: 3, learners: 1, groups: 2, simulatedMs: 60_000 };

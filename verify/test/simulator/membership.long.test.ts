@@ -109,7 +109,7 @@ describe('the outcome that callers receive', () => {
     groupIdx: 0,
     operation: { kind: 'removeMember', nodeId: 3 },
     nodeId: 1,
-    life: '1.1',
+    incarnation: '1.1',
     storageId: 'd1',
     boot: 1,
     calledMs: 0,

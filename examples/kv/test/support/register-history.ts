@@ -5,7 +5,12 @@
  * explodes.)
  */
 
-import { checkLinearizable, type HistoryEntry, type Linearizability, type Model } from '../../../../verify/src/sim/checkers/linearizability.ts';
+import {
+  checkLinearizable,
+  type HistoryEntry,
+  type Linearizability,
+  type Model,
+} from '../../../../verify/src/sim/checkers/linearizability.ts';
 
 export interface RegisterCall {
   /** The written value. Undefined for a read. */

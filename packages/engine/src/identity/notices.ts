@@ -207,7 +207,8 @@ export const replacedLine = (
 export const wasBound = (configurations: readonly Configuration[], storageId: string): boolean =>
   configurations.some(
     ({ members, outgoing = [], formerDisks = [] }) =>
-      formerDisks.includes(storageId) || [...members, ...outgoing].some((each) => each.storageId === storageId),
+      formerDisks.includes(storageId) ||
+      [...members, ...outgoing].some((each) => each.storageId === storageId),
   );
 
 /** The other nodes first dial the address on record in the log. An outdated one delays them, and misleads new nodes. */

@@ -43,7 +43,13 @@ export interface StateMachineFixture {
   readonly requestIds?: boolean;
 }
 
-const OF_FIXTURE: OptionNames<StateMachineFixture> = { make: true, dispose: true, operations: true, queries: true, requestIds: true };
+const OF_FIXTURE: OptionNames<StateMachineFixture> = {
+  make: true,
+  dispose: true,
+  operations: true,
+  queries: true,
+  requestIds: true,
+};
 
 const GROUP = 0;
 const BATCH_SIZES = [2, 3, 7];

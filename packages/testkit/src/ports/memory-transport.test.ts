@@ -104,7 +104,7 @@ describe('MemoryNetwork', () => {
     expect(await bench.taken()).toEqual(['2<1 consensus 2']);
   });
 
-  it('distinguishes the lives of a node', async () => {
+  it('distinguishes the incarnations of a node', async () => {
     const bench = new Bench();
     const old = await bench.start(1);
     await bench.start(2);

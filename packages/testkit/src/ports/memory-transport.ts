@@ -98,7 +98,7 @@ export class MemoryNetwork {
     this.#behaviour = { ...linkDefault, ...behaviour };
   }
 
-  /** A transport for one life of a node. Until `setPeers` is called, all other attached nodes are its peers. */
+  /** A transport for one incarnation of a node. Until `setPeers` is called, all other attached nodes are its peers. */
   transport(): MemoryTransport {
     return new MemoryTransport(this);
   }
@@ -206,7 +206,7 @@ export class MemoryNetwork {
 
   /** @internal Returns false if there is no connection. */
   carry(transport: MemoryTransport, to: number, message: Message): boolean {
-    // A transport whose node crashed may still be called, even when a later life of that node is attached.
+    // A transport whose node crashed may still be called, even when a later incarnation of that node is attached.
     const sender = transport.self;
     if (!sender || this.#attached.get(sender.nodeId)?.transport !== transport) return false;
     const connection = this.#connections.get(pair(sender.nodeId, to));

@@ -3,21 +3,21 @@
 import type { Failure } from './cluster/watcher.ts';
 import { TOO_LITTLE } from './enough.ts';
 import { printScenario, type Scenario } from './scenario.ts';
-import { shrink, type Trial } from './shrink.ts';
+import { shrink, type Attempt } from './shrink.ts';
 import { DIVERGENCE_CAUSES } from './typed/replay.ts';
 
 /** A test should end with its failure, and not with its timeout. */
-const TRIALS_MAX = 40;
+const ATTEMPTS_MAX = 40;
 
 export const errorOf = async (
   scenario: Scenario,
   failure: Failure,
-  trial: Trial | undefined,
+  attempt: Attempt | undefined,
 ): Promise<Error> => {
   const { check, message } = failure;
   const lines = [`The simulation with seed ${scenario.seed} failed.`, message];
   if (['state', 'audit', 'checkpoint'].includes(check)) lines.push(DIVERGENCE_CAUSES);
-  const small = trial && check !== TOO_LITTLE ? await shrunk(scenario, failure, trial) : scenario;
+  const small = attempt && check !== TOO_LITTLE ? await shrunk(scenario, failure, attempt) : scenario;
   if (small === scenario)
     lines.push('The same options repeat it. Add `print: console.log` to read the trace.');
   else {
@@ -27,9 +27,9 @@ export const errorOf = async (
   return new Error(lines.join('\n'), { cause: failure });
 };
 
-/** First tries without what came after the failure, which makes every other trial shorter. */
-const shrunk = async (scenario: Scenario, { check, atMs }: Failure, trial: Trial): Promise<Scenario> => {
-  const same: Trial = async (each) => ((await trial(each)) === check ? check : undefined);
+/** First tries without what came after the failure, which makes every other attempt shorter. */
+const shrunk = async (scenario: Scenario, { check, atMs }: Failure, attempt: Attempt): Promise<Scenario> => {
+  const same: Attempt = async (each) => ((await attempt(each)) === check ? check : undefined);
   const simulatedMs = Math.min(scenario.simulatedMs, Math.ceil(atMs));
   const cut: Scenario = {
     ...scenario,
@@ -40,6 +40,6 @@ const shrunk = async (scenario: Scenario, { check, atMs }: Failure, trial: Trial
   const plain: Scenario = { ...cut, faults: [], learners: 0, spares: 0 };
   const operations = plain.operations.filter(({ nodeId }) => nodeId <= plain.voters);
   for (const start of [{ ...plain, operations }, cut])
-    if ((await same(start)) !== undefined) return shrink(start, same, { trialsMax: TRIALS_MAX });
+    if ((await same(start)) !== undefined) return shrink(start, same, { attemptsMax: ATTEMPTS_MAX });
   return scenario;
 };

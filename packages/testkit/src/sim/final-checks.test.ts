@@ -22,13 +22,13 @@ const passes = (replicas: readonly Progress[], { keepsWriting = true, lost = 0 }
         executedUpTo: at(index),
         checksum: at(index),
       });
-      return { life: index, isUp: true, status, position: status };
+      return { incarnation: index, isUp: true, status, position: status };
     }),
     operator: { open: 0 },
     roster: { configuration: () => ({}), isMember: () => true, isBound: () => true },
     watcher: {
       calls: { open: 0 },
-      operations: { count: () => at(0), countOf: (life: string) => at(Number(life[0])) - lost },
+      operations: { count: () => at(0), countOf: (incarnation: string) => at(Number(incarnation[0])) - lost },
     },
   };
   const checks = new FinalChecks(world as never, { openReads: 0 } as never, undefined, keepsWriting);

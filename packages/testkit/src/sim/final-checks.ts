@@ -39,7 +39,7 @@ export class FinalChecks {
   readonly #world: World;
   readonly #clients: Clients;
   readonly #groups: readonly number[];
-  /** The progress of each node and the time since it last changed, by life and group. */
+  /** The progress of each node and the time since it last changed, by incarnation and group. */
   readonly #seen = new Map<string, { readonly chosenUpTo: number; readonly sinceMs: number }>();
   /** Last proposals that have not succeeded yet, by `node/group`. */
   readonly #wanted = new Map<string, LastProposal>();
@@ -111,17 +111,17 @@ export class FinalChecks {
     return `after ${FinalChecks.limitMs} ms without faults: ${[open, ...moves, ...statusLines(this.#world)].join('\n')}${checkpoints}`;
   }
 
-  /** Checks that every live replica of a member has executed the whole history, or what is due, in its present life. */
+  /** Checks that every live replica of a member has executed the whole history, or what is due, in its present incarnation. */
   check(): void {
     const { living, watcher } = this.#world;
     for (const node of living) {
-      const { life } = node;
+      const { incarnation } = node;
       for (const groupIdx of this.#groups) {
         if (!this.#mustRun(node, groupIdx)) continue;
         const whole = watcher.operations.count(groupIdx);
-        const own = watcher.operations.countOf(`${life}/${groupIdx}`, groupIdx);
+        const own = watcher.operations.countOf(`${incarnation}/${groupIdx}`, groupIdx);
         if (own > whole || own < (this.#due[groupIdx]?.operations ?? whole))
-          violated('durability', `replica ${life}/${groupIdx} has ${own} of ${whole} operations`);
+          violated('durability', `replica ${incarnation}/${groupIdx} has ${own} of ${whole} operations`);
       }
     }
     this.#checkpoints?.check();
@@ -215,7 +215,7 @@ export class FinalChecks {
   #isLost(node: SimNode, groupIdx: number): boolean {
     const { roster, nowMs } = this.#world;
     const chosenUpTo = node.position(groupIdx)?.chosenUpTo ?? 0;
-    const name = `${node.life}/${groupIdx}`;
+    const name = `${node.incarnation}/${groupIdx}`;
     const last = this.#seen.get(name);
     if (last?.chosenUpTo !== chosenUpTo) this.#seen.set(name, { chosenUpTo, sinceMs: nowMs });
     return roster.isLost(node, groupIdx) && last !== undefined && nowMs - last.sinceMs > STRANDED_MS;

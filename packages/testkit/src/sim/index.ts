@@ -34,14 +34,16 @@ export {
 } from './scenario.ts';
 export { losable, type Shape } from './cluster/shape.ts';
 export { shrink } from './shrink.ts';
-export {
-  runScenario,
-  simulate,
-  type SimulationReport,
-} from './simulate.ts';
+export { runScenario, simulate, type SimulationReport } from './simulate.ts';
 export type { RunOptions, SimulateOptions } from './options.ts';
 export type { ChangeCounts } from './cluster/operator.ts';
 export type { Failure } from './cluster/watcher.ts';
-export type { AllGroups, ClientCall, Workload, WorkloadConsistency, WorkloadOperation } from './workload/workload.ts';
+export type {
+  AllGroups,
+  ClientCall,
+  Workload,
+  WorkloadConsistency,
+  WorkloadOperation,
+} from './workload/workload.ts';
 export type { ClientContext, GlobalState, PendingMessage, PerformerContext } from './typed/options.ts';
 export { TrapSprung, withTraps } from './traps.ts';

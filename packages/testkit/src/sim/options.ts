@@ -60,19 +60,53 @@ export interface SimulateOptions<Class extends SimulatedClass = SimulatedClass> 
   readonly shrink?: boolean;
 }
 
-const OF_RUN: OptionNames<SimulateOptions> = { seed: true, machines: true, from: true, clients: true, performers: true, invariant: true, check: true, globalInvariant: true, globalCheck: true, mayFail: true, deploy: true, reset: true, stateMachine: true, workload: true, nodes: true, learners: true, spares: true, groups: true, simulatedMs: true, operationsPerSecond: true, faults: true, tuning: true, mix: true, majority: true, atLeast: true, shrink: true, print: true, steps: true, trustClocks: true, forgetSupport: true };
+const OF_RUN: OptionNames<SimulateOptions> = {
+  seed: true,
+  machines: true,
+  from: true,
+  clients: true,
+  performers: true,
+  invariant: true,
+  check: true,
+  globalInvariant: true,
+  globalCheck: true,
+  mayFail: true,
+  deploy: true,
+  reset: true,
+  stateMachine: true,
+  workload: true,
+  nodes: true,
+  learners: true,
+  spares: true,
+  groups: true,
+  simulatedMs: true,
+  operationsPerSecond: true,
+  faults: true,
+  tuning: true,
+  mix: true,
+  majority: true,
+  atLeast: true,
+  shrink: true,
+  print: true,
+  steps: true,
+  trustClocks: true,
+  forgetSupport: true,
+};
 const OF_FAULTS: OptionNames<FaultOptions> = { kinds: true, everyMs: true };
 const OF_MINIMUM: OptionNames<Minimum> = { operations: true, checkpoints: true };
 
 const checkAmong = (what: string, given: string, known: readonly string[]): void => {
-  if (!known.includes(given)) throw new GaiosError('INVALID_ARGUMENT', `"${given}" is no ${what}. Choose from ${known.join(', ')}`);
+  if (!known.includes(given))
+    throw new GaiosError('INVALID_ARGUMENT', `"${given}" is no ${what}. Choose from ${known.join(', ')}`);
 };
 
 /**
  * `runScenario` takes all options of `simulate`, since the message of a failed run passes them on.
  * @throws GaiosError INVALID_ARGUMENT
  */
-export const checkOptionNames = (options: Pick<Partial<SimulateOptions>, 'faults' | 'atLeast' | 'mix'>): void => {
+export const checkOptionNames = (
+  options: Pick<Partial<SimulateOptions>, 'faults' | 'atLeast' | 'mix'>,
+): void => {
   // The workloads of our own searches pass their own options along.
   if (EXTENSION in Object(options)) return;
   checkNames('a simulation', options, OF_RUN);
@@ -115,7 +149,10 @@ export const checkOptions = (options: RunOptions): void => {
     throw new GaiosError('INVALID_ARGUMENT', '`workload.invariant` needs `stateMachine`');
   const isComplete = machines !== undefined || (options.stateMachine && options.workload) !== undefined;
   if (!isComplete && !(EXTENSION in options))
-    throw new GaiosError('INVALID_ARGUMENT', 'a simulation needs `machines`, or else `stateMachine` and `workload`');
+    throw new GaiosError(
+      'INVALID_ARGUMENT',
+      'a simulation needs `machines`, or else `stateMachine` and `workload`',
+    );
   if (options.from !== undefined && !isModule(machines))
     throw new GaiosError('INVALID_ARGUMENT', '`from` needs a module as `machines`');
   if (options.deploy !== undefined && isModule(machines))

@@ -8,25 +8,25 @@ import type { Scenario } from './scenario.ts';
 import { nodeIdsOf } from './cluster/shape.ts';
 
 /** Runs a scenario. Returns the name of the check that fails, or undefined. */
-export type Trial = (scenario: Scenario) => Promise<string | undefined>;
+export type Attempt = (scenario: Scenario) => Promise<string | undefined>;
 
 export interface ShrinkOptions {
   /** Maximum number of runs. Default 400. */
-  readonly trialsMax?: number;
+  readonly attemptsMax?: number;
   readonly progress?: (scenario: Scenario) => void;
 }
 
 export const shrink = async (
   scenario: Scenario,
-  trial: Trial,
-  { trialsMax = 400, progress }: ShrinkOptions = {},
+  failedCheck: Attempt,
+  { attemptsMax = 400, progress }: ShrinkOptions = {},
 ): Promise<Scenario> => {
-  const check = await trial(scenario);
+  const check = await failedCheck(scenario);
   if (check === undefined) return scenario;
   let best = scenario;
-  let trials = 0;
+  let attempts = 0;
   const attempt = async (smaller: Scenario): Promise<boolean> => {
-    if (trials++ >= trialsMax || (await trial(smaller)) !== check) return false;
+    if (attempts++ >= attemptsMax || (await failedCheck(smaller)) !== check) return false;
     best = smaller;
     progress?.(best);
     return true;

@@ -14,7 +14,8 @@ export const checkNames = (
 ): void => {
   if (typeof options !== 'object' || options === null)
     throw new GaiosError('INVALID_ARGUMENT', `the options of ${what} must be an object`);
-  const [name] = Object.entries(options).find(([each, value]) => value !== undefined && !Object.hasOwn(names, each)) ?? [];
+  const [name] =
+    Object.entries(options).find(([each, value]) => value !== undefined && !Object.hasOwn(names, each)) ?? [];
   if (name === undefined) return;
   const advice = adviceOn?.(name) ?? `It takes ${Object.keys(names).join(', ')}`;
   throw new GaiosError('INVALID_ARGUMENT', `${what} has no option \`${name}\`. ${advice}`);

@@ -17,7 +17,7 @@ export interface ChangeCall {
   readonly operation: MembershipOperation;
   readonly nodeId: number;
   /** Identifies the process that is asked. */
-  readonly life: string;
+  readonly incarnation: string;
   readonly storageId: string;
   readonly boot: number;
   readonly calledMs: number;
@@ -66,9 +66,9 @@ export class Changes {
   readonly #logs: readonly LogChecker[];
   readonly #open = new Map<number, Open>();
   readonly #interrupted: Open[] = [];
-  /** The target of the last plan, by life and group. */
+  /** The target of the last plan, by incarnation and group. */
   readonly #targets = new Map<string, Target>();
-  /** The calls that may have proposed something from a version, by life, group and version. */
+  /** The calls that may have proposed something from a version, by incarnation, group and version. */
   readonly #proposers = new Map<string, Set<number>>();
   readonly #done: { readonly call: Open; readonly version: number; readonly members: readonly Member[] }[] =
     [];
@@ -86,23 +86,25 @@ export class Changes {
    * get their turns in any order. So a proposal belongs to one of the open calls that want the target of the last plan.
    * A call that removes a node which is no member fits every target, so it comes last.
    */
-  progress(life: string, groupIdx: number, event: ProgressEvent): void {
-    if (event.kind === 'planned') this.#targets.set(`${life}/${groupIdx}`, event.plan.target);
+  progress(incarnation: string, groupIdx: number, event: ProgressEvent): void {
+    if (event.kind === 'planned') this.#targets.set(`${incarnation}/${groupIdx}`, event.plan.target);
     if (event.kind !== 'proposing') return;
-    const target = this.#targets.get(`${life}/${groupIdx}`) ?? [];
-    const open = [...this.#open.values()].filter((each) => each.life === life && each.groupIdx === groupIdx);
+    const target = this.#targets.get(`${incarnation}/${groupIdx}`) ?? [];
+    const open = [...this.#open.values()].filter(
+      (each) => each.incarnation === incarnation && each.groupIdx === groupIdx,
+    );
     const fitting = open.filter(({ operation }) => isAsAsked(operation, target));
     const before = this.#logs[groupIdx]?.madeAt(event.fromVersion)?.members;
     const removesStranger = ({ operation }: Open): boolean =>
       operation.kind === 'removeMember' && before !== undefined && isAsAsked(operation, before);
     const calls =
       [fitting.filter((each) => !removesStranger(each)), fitting, open].find(({ length }) => length > 0) ??
-      violated('changes', `${life} proposes a change of group ${groupIdx} that nobody requested`);
+      violated('changes', `${incarnation} proposes a change of group ${groupIdx} that nobody requested`);
     const suspects = new Set(calls.map(({ id }) => id));
     for (const call of calls) {
       call.suspects.push(suspects);
       call.proposedFrom.set(event.fromVersion, event.step);
-      const name = `${life}/${groupIdx}/${event.fromVersion}`;
+      const name = `${incarnation}/${groupIdx}/${event.fromVersion}`;
       const proposers = this.#proposers.get(name) ?? new Set();
       this.#proposers.set(name, proposers.add(call.id));
     }
@@ -118,7 +120,7 @@ export class Changes {
     this.#open.delete(id);
     if (end.kind === 'ok') return this.#isDone(call, end);
     const { code, done } = end;
-    const name = `change ${id} (${JSON.stringify(call.operation)}) of group ${call.groupIdx} at ${call.life}`;
+    const name = `change ${id} (${JSON.stringify(call.operation)}) of group ${call.groupIdx} at ${call.incarnation}`;
     // Before a node leaves all groups, the directory is read.
     if (code === 'NO_QUORUM' && call.isPart && call.groupIdx === 0) return;
     // Before its turn comes, the directory may take a group from the node, and be about to give it back.
@@ -139,7 +141,7 @@ export class Changes {
     if (call === undefined || nowMs <= call.limitMs) return;
     violated(
       'changes',
-      `change ${id} of group ${call.groupIdx} at ${call.life} has not ended after ${Math.round(nowMs - call.calledMs)} ms`,
+      `change ${id} of group ${call.groupIdx} at ${call.incarnation} has not ended after ${Math.round(nowMs - call.calledMs)} ms`,
     );
   }
 
@@ -159,16 +161,16 @@ export class Changes {
   }
 
   /** Notes that a refused call has made no proposal. Returns false if no other call can have made one of them. */
-  #ruleOut({ id, life, groupIdx, proposedFrom, suspects }: Open): boolean {
+  #ruleOut({ id, incarnation, groupIdx, proposedFrom, suspects }: Open): boolean {
     for (const version of proposedFrom.keys())
-      this.#proposers.get(`${life}/${groupIdx}/${version}`)?.delete(id);
+      this.#proposers.get(`${incarnation}/${groupIdx}/${version}`)?.delete(id);
     for (const ids of suspects) ids.delete(id);
     return suspects.every(({ size }) => size > 0);
   }
 
   #isDone(call: Open, { version, members }: Extract<ChangeEnd, { kind: 'ok' }>): void {
     const { groupIdx, id, operation } = call;
-    const name = `change ${id} (${JSON.stringify(operation)}) of group ${groupIdx} at ${call.life}`;
+    const name = `change ${id} (${JSON.stringify(operation)}) of group ${groupIdx} at ${call.incarnation}`;
     if (!isAsAsked(operation, members))
       violated('changes', `${name} is reported as done, but the members are ${JSON.stringify(members)}`);
     const voters = members.filter(({ role }) => role === 'voter');
@@ -189,7 +191,7 @@ export class Changes {
     for (const [fromVersion, step] of proposedFrom) {
       const change = this.#logs[groupIdx]?.applied.find(({ before }) => before.version === fromVersion);
       // The proposal may belong to an equal call, or to an earlier one that stopped waiting for it.
-      const proposers = this.#proposers.get(`${call.life}/${groupIdx}/${fromVersion}`) ?? [];
+      const proposers = this.#proposers.get(`${call.incarnation}/${groupIdx}/${fromVersion}`) ?? [];
       const denies = (proposer: number): boolean =>
         this.#interrupted.some(
           (each) =>
@@ -199,7 +201,7 @@ export class Changes {
         continue;
       violated(
         'changes',
-        `change ${id} of group ${groupIdx} at ${call.life} reports that it did not do ${step} from ${fromVersion}, but it did`,
+        `change ${id} of group ${groupIdx} at ${call.incarnation} reports that it did not do ${step} from ${fromVersion}, but it did`,
       );
     }
   }

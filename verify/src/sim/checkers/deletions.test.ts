@@ -8,7 +8,7 @@ import { Shipping } from './shipping.ts';
 const deletionsOf = (log, shipping, excuses = new ExpectedFailures()): Deletions =>
   new Deletions({ logs: [log], shipping, checkpoints: { isOn: true, excuses }, fail() {} });
 
-const nodeOf = (nodeId: number) => ({ nodeId, life: `${nodeId}.1` });
+const nodeOf = (nodeId: number) => ({ nodeId, incarnation: `${nodeId}.1` });
 
 test.each([
   ['the disk that took the checkpoint has it', 'new', [1]],
@@ -21,7 +21,10 @@ test.each([
     hasConcluded: (_nodeId, storageId) => storageId === having,
   };
   const kept = [];
-  const shipping = { members: (_life, _groupIdx, nodeIds) => kept.push(...nodeIds), cleaned: () => {} };
+  const shipping = {
+    members: (_incarnation, _groupIdx, nodeIds) => kept.push(...nodeIds),
+    cleaned: () => {},
+  };
   const excuses = new ExpectedFailures();
   const deletions = deletionsOf(log, shipping, excuses);
   const on = (nodeId, storageId) => ({

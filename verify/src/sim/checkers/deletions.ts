@@ -30,7 +30,7 @@ export class Deletions {
   readonly #takers = new Map<string, string>();
   /** The files of each node that were damaged when its process booted. A later flip may come after they are read. */
   readonly #damagedAtBoot = new Map<number, readonly string[] | undefined>();
-  /** The last version of the members that each process has reported, by life and group. */
+  /** The last version of the members that each process has reported, by incarnation and group. */
   readonly #versions = new Map<string, number>();
 
   constructor(parts: DeletionsParts) {
@@ -45,14 +45,14 @@ export class Deletions {
 
   started(node: WatchedNode, running: Node): void {
     if (!this.#parts.checkpoints.isOn) return;
-    const { nodeId, life } = node;
+    const { nodeId, incarnation } = node;
     this.#disks.set(node.disk.storageId, nodeId);
     this.#trusts(node, running);
     for (const { groupIdx, membershipVersion } of running.status().groups)
-      this.#versions.set(`${life}/${groupIdx}`, membershipVersion);
+      this.#versions.set(`${incarnation}/${groupIdx}`, membershipVersion);
     running.on('membershipChange', ({ groupIdx, members, version }) => {
-      this.#versions.set(`${life}/${groupIdx}`, version);
-      this.#parts.shipping.members(life, groupIdx, idsOf(members));
+      this.#versions.set(`${incarnation}/${groupIdx}`, version);
+      this.#parts.shipping.members(incarnation, groupIdx, idsOf(members));
     });
   }
 
@@ -88,11 +88,11 @@ export class Deletions {
     }
     if (isInstallation) return;
     // A sender lets go of a node when its removal is chosen, but reports the removal only when it is executed.
-    const reported = this.#versions.get(`${node.life}/${groupIdx}`) ?? 0;
+    const reported = this.#versions.get(`${node.incarnation}/${groupIdx}`) ?? 0;
     for (const { version, members, outgoing = [] } of log.applied.map(({ after }) => after))
-      if (version > reported) shipping.members(node.life, groupIdx, idsOf([...members, ...outgoing]));
+      if (version > reported) shipping.members(node.incarnation, groupIdx, idsOf([...members, ...outgoing]));
     if (this.#parts.checkpoints.excuses.has('purge', [nodeId], groupIdx))
-      shipping.members(node.life, groupIdx, this.#membersWithout(nodeId, groupIdx, deleteBelow - 1));
+      shipping.members(node.incarnation, groupIdx, this.#membersWithout(nodeId, groupIdx, deleteBelow - 1));
     shipping.cleaned(node, groupIdx, deleteBelow);
   }
 
@@ -117,7 +117,7 @@ export class Deletions {
       const damaged = trusted.find(({ id }) => wasDamaged(`/checkpoints/${groupIdx}/${id}/manifest`));
       if (damaged === undefined) continue;
       violated(
-'checkpoint',
+        'checkpoint',
         `node ${nodeId} starts with ${groupIdx}/${damaged.id}, whose manifest is damaged`,
       );
     }

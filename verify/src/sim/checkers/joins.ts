@@ -23,7 +23,7 @@ export class Joins {
   readonly #executedByAny: number[] = [];
   /** By node and group: how far any node had executed the group when the node first asked for its log. */
   readonly #asked = new Map<string, { nodeId: number; groupIdx: number; executed: number }>();
-  /** By life and group: the newest configuration that a peer has sent to the process. */
+  /** By incarnation and group: the newest configuration that a peer has sent to the process. */
   readonly #told = new Map<string, Configuration>();
   /** By group: how many of its changes are checked. */
   readonly #checked: number[] = [];
@@ -48,17 +48,17 @@ export class Joins {
   }
 
   /** A peer's answer with this configuration has reached a process. */
-  told(life: string, groupIdx: number, configuration: Configuration): void {
-    const key = `${life}/${groupIdx}`;
+  told(incarnation: string, groupIdx: number, configuration: Configuration): void {
+    const key = `${incarnation}/${groupIdx}`;
     if (configuration.version > (this.#told.get(key)?.version ?? 0)) this.#told.set(key, configuration);
   }
 
   /** Whether the peers have told this process that its node is not a member. Only then may an empty replica refuse reads. */
   isToldOutside(
-    { nodeId, life }: { readonly nodeId: number; readonly life: string },
+    { nodeId, incarnation }: { readonly nodeId: number; readonly incarnation: string },
     groupIdx: number,
   ): boolean {
-    const told = this.#told.get(`${life}/${groupIdx}`);
+    const told = this.#told.get(`${incarnation}/${groupIdx}`);
     return groupIdx !== 0 && told !== undefined && !membersOf(told).includes(nodeId);
   }
 

@@ -4,7 +4,15 @@
  * Promises and `chosenUpTo` never go back. The definitions are shared with the laboratory (lab/checker.ts).
  */
 
-import { boundStorage, decodeChange, decodeConcluded, isInitial, type Configuration, type Member, type Message } from '@gaios/core';
+import {
+  boundStorage,
+  decodeChange,
+  decodeConcluded,
+  isInitial,
+  type Configuration,
+  type Member,
+  type Message,
+} from '@gaios/core';
 import { decodeBatch, type GroupMeta, type GroupWrite, type LogRecord } from '@gaios/sm-base';
 import { LabViolation, LabWatch, textOf } from '../../lab/checker.ts';
 import { ChosenLog, hasIn, violated, type Mirror } from '@gaios/testkit/internal';
@@ -145,7 +153,13 @@ export class LogChecker extends ChosenLog {
       const record = disk.records.get(instanceId);
       return record !== undefined && this.#watch.isChosen(record, configuration);
     });
-    return holder ?? violated('log', `a node installs ${this.groupIdx}/${instanceId}, but only ${this.length} instances are chosen`);
+    return (
+      holder ??
+      violated(
+        'log',
+        `a node installs ${this.groupIdx}/${instanceId}, but only ${this.length} instances are chosen`,
+      )
+    );
   }
 
   protected override conclude(mirror: Mirror, record: LogRecord, configuration: Configuration): void {

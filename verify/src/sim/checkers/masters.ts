@@ -8,20 +8,20 @@ import { violated } from '@gaios/testkit/internal';
 export class Masters {
   /** The master of each version, by group and version. */
   readonly #known = new Map<string, number>();
-  /** The last version that each process was told, by life and group. */
+  /** The last version that each process was told, by incarnation and group. */
   readonly #told = new Map<string, number>();
 
   /** Forgets what the process was told. A group that merely returns to a process must not repeat a version. */
-  dropped(life: string, groupIdx: number): void {
-    this.#told.delete(`${life}/${groupIdx}`);
+  dropped(incarnation: string, groupIdx: number): void {
+    this.#told.delete(`${incarnation}/${groupIdx}`);
   }
 
-  told(life: string, groupIdx: number, node: number, version: number): void {
-    const last = this.#told.get(`${life}/${groupIdx}`) ?? 0;
+  told(incarnation: string, groupIdx: number, node: number, version: number): void {
+    const last = this.#told.get(`${incarnation}/${groupIdx}`) ?? 0;
     if (version <= last) {
-      violated('masters', `${life} is told version ${version} of group ${groupIdx} after ${last}`);
+      violated('masters', `${incarnation} is told version ${version} of group ${groupIdx} after ${last}`);
     }
-    this.#told.set(`${life}/${groupIdx}`, version);
+    this.#told.set(`${incarnation}/${groupIdx}`, version);
     const known = this.#known.get(`${groupIdx}/${version}`) ?? node;
     this.#known.set(`${groupIdx}/${version}`, known);
     if (known !== node) {

@@ -28,7 +28,7 @@ export const bothSides = ({
 /** The node that is told. */
 export interface Told {
   readonly nodeId: number;
-  readonly life: string;
+  readonly incarnation: string;
   readonly disk: { readonly storageId: string };
 }
 
@@ -36,7 +36,7 @@ export class Memberships {
   readonly #logs: readonly LogChecker[];
   /** Members by group and version, as callbacks and as the status report them. */
   readonly #known = new Map<string, string>();
-  /** The last version that each process was told, by life and group. */
+  /** The last version that each process was told, by incarnation and group. */
   readonly #told = new Map<string, number>();
 
   constructor(logs: readonly LogChecker[]) {
@@ -44,29 +44,29 @@ export class Memberships {
   }
 
   /** Forgets what the process was told. A group that merely returns to a process must not repeat a version. */
-  dropped(life: string, groupIdx: number): void {
-    this.#told.delete(`${life}/${groupIdx}`);
+  dropped(incarnation: string, groupIdx: number): void {
+    this.#told.delete(`${incarnation}/${groupIdx}`);
   }
 
   /** Called for each membership callback of a process. */
   told(
-    { nodeId, life, disk }: Told,
+    { nodeId, incarnation, disk }: Told,
     groupIdx: number,
     version: number,
     members: readonly NodeAddress[],
   ): void {
-    const last = this.#told.get(`${life}/${groupIdx}`) ?? 0;
+    const last = this.#told.get(`${incarnation}/${groupIdx}`) ?? 0;
     if (version <= last) {
-      violated('membership', `${life} is told version ${version} of group ${groupIdx} after ${last}`);
+      violated('membership', `${incarnation} is told version ${version} of group ${groupIdx} after ${last}`);
     }
-    this.#told.set(`${life}/${groupIdx}`, version);
+    this.#told.set(`${incarnation}/${groupIdx}`, version);
     const log = this.#logs[groupIdx];
     const made = log?.madeAt(version);
     const isChosenRemoval = made !== undefined && bothSides(made).every((each) => each.nodeId !== nodeId);
     if (log?.holds(nodeId, disk.storageId, version) === false && !isChosenRemoval) {
       violated(
         'membership',
-        `${life} is told version ${version} of group ${groupIdx}, which its disk does not have`,
+        `${incarnation} is told version ${version} of group ${groupIdx}, which its disk does not have`,
       );
     }
     this.#check(`told/${groupIdx}/${version}`, groupIdx, version, members, bothSides);

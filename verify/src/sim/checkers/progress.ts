@@ -1,5 +1,5 @@
 /**
- * Checks what nodes report about themselves. Within one life, a node must never go back in what it has promised,
+ * Checks what nodes report about themselves. Within one incarnation, a node must never go back in what it has promised,
  * learned or executed.
  */
 
@@ -14,14 +14,14 @@ export class Progress {
   readonly #last = new Map<string, GroupProgress>();
 
   /** The process has deleted its replica of the group. A later one begins anew. */
-  dropped(life: string, groupIdx: number): void {
-    this.#last.delete(`${life}/${groupIdx}`);
+  dropped(incarnation: string, groupIdx: number): void {
+    this.#last.delete(`${incarnation}/${groupIdx}`);
   }
 
-  /** `life` identifies one process. */
-  seen(life: string, groups: readonly GroupProgress[]): void {
+  /** `incarnation` names the process. */
+  seen(incarnation: string, groups: readonly GroupProgress[]): void {
     for (const now of groups) {
-      const key = `${life}/${now.groupIdx}`;
+      const key = `${incarnation}/${now.groupIdx}`;
       const last = this.#last.get(key);
       this.#last.set(key, now);
       if (last === undefined) continue;

@@ -9,8 +9,8 @@ import { violated, type CheckpointMessage } from '@gaios/testkit/internal';
 /** A process that sends or receives. */
 export interface Shipper {
   readonly nodeId: number;
-  /** Identifies this life. */
-  readonly life: string;
+  /** Identifies this incarnation. */
+  readonly incarnation: string;
 }
 
 /** The log that a sender keeps for a receiver, as long as it hears from the receiver. */
@@ -41,17 +41,17 @@ const SILENCE_MS = 10_000;
 
 export class Shipping {
   readonly #options: ShippingOptions;
-  /** By life and group of the sender, and then by receiver. */
+  /** By incarnation and group of the sender, and then by receiver. */
   readonly #holds = new Map<string, Map<number, Hold>>();
-  /** By life and group of the receiver. */
+  /** By incarnation and group of the receiver. */
   readonly #receiving = new Map<string, Receiving>();
-  /** The last round of questions for a checkpoint, with the peers that it has reached, by life and group. */
+  /** The last round of questions for a checkpoint, with the peers that it has reached, by incarnation and group. */
   readonly #rounds = new Map<string, { readonly round: number; readonly asked: readonly number[] }>();
   /** Instance of each checkpoint that was offered, by its id. */
   readonly #offered = new Map<string, number>();
   /** The checkpoint of each transfer, by sender, receiver and number of the transfer. */
   readonly #takes = new Map<string, string>();
-  /** The transfers that have begun, by life and group of the sender, receiver, and number. */
+  /** The transfers that have begun, by incarnation and group of the sender, receiver, and number. */
   readonly #begun = new Set<string>();
 
   constructor(options: ShippingOptions) {
@@ -60,7 +60,7 @@ export class Shipping {
 
   /** Called when a message leaves a process. */
   sent(by: Shipper, to: number, message: CheckpointMessage): void {
-    const key = `${by.life}/${message.groupIdx}`;
+    const key = `${by.incarnation}/${message.groupIdx}`;
     switch (message.kind) {
       case 'AskForCheckpoint':
         return this.#asks(key, to, message.round);
@@ -85,7 +85,7 @@ export class Shipping {
 
   /** Called when a message arrives, before the process has seen it. */
   received(at: Shipper, from: number, message: CheckpointMessage): void {
-    const key = `${at.life}/${message.groupIdx}`;
+    const key = `${at.incarnation}/${message.groupIdx}`;
     const { nowMs } = this.#options;
     const receiving = this.#receiving.get(key);
     if (receiving?.from === from && 'transfer' in message && receiving.transfer === message.transfer) {
@@ -102,34 +102,34 @@ export class Shipping {
 
   /** A node tells a process that it has the log up to this instance, so it no longer needs that. */
   told(
-    { life }: Shipper,
+    { incarnation }: Shipper,
     from: number,
     { groupIdx, chosenUpTo }: Readonly<Record<'groupIdx' | 'chosenUpTo', number>>,
   ): void {
-    const holds = this.#holds.get(`${life}/${groupIdx}`);
+    const holds = this.#holds.get(`${incarnation}/${groupIdx}`);
     const hold = holds?.get(from);
     if (hold !== undefined) holds?.set(from, { ...hold, from: Math.max(hold.from, chosenUpTo + 1) });
   }
 
   /** A process has learned about a new membership. It keeps no log for nodes that are no longer members. */
-  members(life: string, groupIdx: number, nodeIds: readonly number[]): void {
-    const holds = this.#holds.get(`${life}/${groupIdx}`);
+  members(incarnation: string, groupIdx: number, nodeIds: readonly number[]): void {
+    const holds = this.#holds.get(`${incarnation}/${groupIdx}`);
     for (const nodeId of holds?.keys() ?? []) if (!nodeIds.includes(nodeId)) holds?.delete(nodeId);
   }
 
   /** The process has deleted its replica of the group, which ends its transfers. */
-  dropped(life: string, groupIdx: number): void {
-    this.#holds.delete(`${life}/${groupIdx}`);
-    this.#receiving.delete(`${life}/${groupIdx}`);
+  dropped(incarnation: string, groupIdx: number): void {
+    this.#holds.delete(`${incarnation}/${groupIdx}`);
+    this.#receiving.delete(`${incarnation}/${groupIdx}`);
   }
 
   /** A process has deleted its log below an instance. */
-  cleaned({ life }: Shipper, groupIdx: number, below: number): void {
-    for (const [nodeId, { from, heardMs }] of this.#holds.get(`${life}/${groupIdx}`) ?? []) {
+  cleaned({ incarnation }: Shipper, groupIdx: number, below: number): void {
+    for (const [nodeId, { from, heardMs }] of this.#holds.get(`${incarnation}/${groupIdx}`) ?? []) {
       if (below <= from || this.#isForgotten(heardMs)) continue;
       violated(
         'cleaning',
-        `${life} deletes its log of group ${groupIdx} below ${below}, but node ${nodeId} needs it from ${from} on`,
+        `${incarnation} deletes its log of group ${groupIdx} below ${below}, but node ${nodeId} needs it from ${from} on`,
       );
     }
   }

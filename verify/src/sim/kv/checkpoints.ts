@@ -23,7 +23,7 @@ export interface KvHost {
   readonly fails: () => boolean;
   /** Called when a machine has read a checkpoint. The load ends when the promise resolves. */
   readonly loaded?: () => Promise<unknown> | undefined;
-  /** Returns the state that a machine keeps on the disk, beyond the life of its process. */
+  /** Returns the state that a machine keeps on the disk, beyond the end of its process. */
   readonly kept: (groupIdx: number, smId: number, make: () => KvFile) => KvFile;
 }
 
@@ -122,7 +122,7 @@ const SHARDS = 3;
 
 const shardOf = (key: string): number => (key.charCodeAt(key.length - 1) || 0) % SHARDS;
 
-/** A machine that keeps a state beyond the life of its process, and whose checkpoints are files. */
+/** A machine that keeps a state beyond the end of its process, and whose checkpoints are files. */
 abstract class DurableKv extends StateMachine<string> {
   readonly smId: number;
   readonly #parts: KvParts;

@@ -53,7 +53,7 @@ export class FinalCheckpointChecks {
   check(): void {
     for (let groupIdx = 0; groupIdx < this.#world.groupCount; groupIdx++) {
       const expected = this.#replayed(groupIdx);
-      for (const { life, nodeId, checkpoints } of this.#world.living) {
+      for (const { incarnation, nodeId, checkpoints } of this.#world.living) {
         if (!this.#world.roster.isMember(nodeId, groupIdx)) continue;
         for (const recorder of checkpoints.witnesses.get(groupIdx) ?? []) {
           const state = recorder.state(groupIdx);
@@ -61,7 +61,7 @@ export class FinalCheckpointChecks {
           if (state === replayed) continue;
           violated(
             'checkpoint',
-            `machine ${recorder.smId} of ${life}/${groupIdx} has state ${state}, but a replay gives ${replayed}`,
+            `machine ${recorder.smId} of ${incarnation}/${groupIdx} has state ${state}, but a replay gives ${replayed}`,
           );
         }
       }

@@ -14,7 +14,7 @@ export class KvMachine extends StateMachine<string> {
   /** Instance of the latest operation. */
   #at = 0;
 
-  /** Without a file, the state is rebuilt from the log in each life. */
+  /** Without a file, the state is rebuilt from the log in each incarnation. */
   constructor(file?: KvFile, smId = KV_SM_ID) {
     super();
     this.smId = smId;

@@ -90,7 +90,7 @@ export class KvState {
   }
 }
 
-/** Where a machine keeps its state beyond the life of its process. */
+/** Where a machine keeps its state beyond the end of its process. */
 export class KvFile {
   /** The state is saved when this many instances are new. */
   readonly every: number;

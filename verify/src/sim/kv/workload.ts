@@ -1,7 +1,13 @@
 /** The calls of the key-value machines, and the check of their results. */
 
 import type { SeededRandom } from '@gaios/testkit';
-import type { ClientCall, ExecutedOperation, Workload, WorkloadConsistency, WorkloadOperation } from '@gaios/testkit/sim';
+import type {
+  ClientCall,
+  ExecutedOperation,
+  Workload,
+  WorkloadConsistency,
+  WorkloadOperation,
+} from '@gaios/testkit/sim';
 import { checkLinearizable, type HistoryEntry, type Model } from '../checkers/linearizability.ts';
 import { violated } from '@gaios/testkit/internal';
 import { applyKv, decodeKv, encodeKv, KV_SM_ID, type KvOperation } from './machine.ts';

@@ -95,7 +95,7 @@ export class Calls {
       else if (!isAt(place, result) || place.result !== result.result) {
         violated(
           'results',
-          `${value} stands at ${place.instanceId}.${place.batchIndex} with result ${place.result}; its proposer got ` +
+          `${value} is at ${place.instanceId}.${place.batchIndex} with result ${place.result}; its proposer got ` +
             `${result.result} of ${result.instanceId}.${result.batchIndex}`,
         );
       }

@@ -4,13 +4,13 @@ import { printable } from '@gaios/sm-base';
 
 const VALUE_LENGTH_MAX = 80;
 
-/** A life is named `node.start/group`. */
-export const nodeOf = (life: string): string => `node ${Number.parseInt(life)}`;
+/** An incarnation is named `node.start/group`. */
+export const nodeOf = (incarnation: string): string => `node ${Number.parseInt(incarnation)}`;
 
-/** The replica with which that of `life` is compared. */
-export const otherThan = (life: string, other: string | undefined): string => {
+/** The replica with which that of `incarnation` is compared. */
+export const otherThan = (incarnation: string, other: string | undefined): string => {
   if (other === undefined) return 'another node';
-  return nodeOf(other) === nodeOf(life) ? 'the same node before its restart' : nodeOf(other);
+  return nodeOf(other) === nodeOf(incarnation) ? 'the same node before its restart' : nodeOf(other);
 };
 
 export const textOfOperation = (operation: {

@@ -99,16 +99,16 @@ export class Operations {
   /** The values that `Machine`s have executed. Their nonces make them unique. */
   readonly #entries = new Set<string>();
   readonly #orders = new Map<string, number>();
-  /** The number of operations in the history that each life of a replica has passed. */
+  /** The number of operations in the history that each incarnation of a replica has passed. */
   readonly #progress = new Map<string, number>();
   /**
-   * The instance up to which a machine had its state from the start of this life, or from a checkpoint, by life and
+   * The instance up to which a machine had its state from the start of this incarnation, or from a checkpoint, by incarnation and
    * machine.
    */
   readonly #held = new Map<string, number>();
-  /** By life and machine. */
+  /** By incarnation and machine. */
   readonly #unproven = new Map<string, Unproven>();
-  /** The life that has reported an operation of the history. */
+  /** The incarnation that has reported an operation of the history. */
   readonly #reporters = new WeakMap<ExecutedOperation, string>();
   /** Position of the last executed proposal, by process and group. */
   readonly #lastOrder = new Map<string, number>();
@@ -136,24 +136,25 @@ export class Operations {
   }
 
   /**
-   * A machine starts a life with a state that includes everything up to an instance. It executes only later instances.
+   * A machine starts an incarnation with a state that includes everything up to an instance. It executes only later instances.
    */
-  begins(life: string, instanceId: number, smId = 0): void {
-    this.#held.set(`${life}/${smId}`, instanceId);
-    this.#unproven.delete(`${life}/${smId}`);
+  begins(incarnation: string, instanceId: number, smId = 0): void {
+    this.#held.set(`${incarnation}/${smId}`, instanceId);
+    this.#unproven.delete(`${incarnation}/${smId}`);
   }
 
   /** The process has deleted its replica of the group. A later one executes the history again. */
-  dropped(life: string, groupIdx: number): void {
-    this.#progress.delete(`${life}/${groupIdx}`);
+  dropped(incarnation: string, groupIdx: number): void {
+    this.#progress.delete(`${incarnation}/${groupIdx}`);
     for (const byMachine of [this.#held, this.#unproven])
-      for (const key of byMachine.keys()) if (key.startsWith(`${life}/${groupIdx}/`)) byMachine.delete(key);
+      for (const key of byMachine.keys())
+        if (key.startsWith(`${incarnation}/${groupIdx}/`)) byMachine.delete(key);
   }
 
   /** A machine has loaded a checkpoint. Its state must equal the one after the last operation that it contains. */
-  loaded(life: string, groupIdx: number, loaded: LoadedState): void {
+  loaded(incarnation: string, groupIdx: number, loaded: LoadedState): void {
     const { smId, instanceId, state, mayBeAhead = false } = loaded;
-    this.begins(life, instanceId, smId);
+    this.begins(incarnation, instanceId, smId);
     const isOf = (operation: ExecutedOperation): boolean =>
       operation.smId === smId && operation.instanceId <= instanceId;
     for (const operation of this.#failed.get(groupIdx)?.filter(isOf) ?? []) {
@@ -167,21 +168,21 @@ export class Operations {
       each.smId === smId && each.instanceId > instanceId && [state, ''].includes(each.state);
     // Which of the later operations it contains shows only in its results.
     if (mayBeAhead && (history.some(fits) || unreported.some(fits)))
-      this.#unproven.set(`${life}/${smId}`, unproven);
-    else this.#checkLoaded(life, unproven);
+      this.#unproven.set(`${incarnation}/${smId}`, unproven);
+    else this.#checkLoaded(incarnation, unproven);
   }
 
-  /** `life` identifies one life of one replica. */
-  executed(life: string, operation: ExecutedOperation): void {
+  /** `incarnation` identifies one replica in one process. */
+  executed(incarnation: string, operation: ExecutedOperation): void {
     const { groupIdx } = operation;
     const history = this.#historyOf(groupIdx);
-    const index = this.#position(life, groupIdx);
-    this.#progress.set(life, index + 1);
+    const index = this.#position(incarnation, groupIdx);
+    this.#progress.set(incarnation, index + 1);
     const canonical = history[index];
-    this.#reporters.set(operation, life);
-    this.#prove(life, operation, canonical ?? operation);
+    this.#reporters.set(operation, incarnation);
+    this.#prove(incarnation, operation, canonical ?? operation);
     if (canonical === undefined) return this.#extend(history, operation);
-    this.#match(life, canonical, operation);
+    this.#match(incarnation, canonical, operation);
     // The first replica may have died before it reported a result, or may have executed the operation within a batch.
     if (canonical.result !== NO_RESULT && (canonical.state !== '' || operation.state === '')) return;
     history[index] = operation;
@@ -210,18 +211,18 @@ export class Operations {
     return this.#canonical.get(groupIdx) ?? [];
   }
 
-  /** Number of operations that this life of a replica has executed, or had in its state. */
-  countOf(life: string, groupIdx: number): number {
-    return this.#position(life, groupIdx);
+  /** Number of operations that this incarnation of a replica has executed, or had in its state. */
+  countOf(incarnation: string, groupIdx: number): number {
+    return this.#position(incarnation, groupIdx);
   }
 
-  /** Whether this life of a replica (or one of its machines) has executed all known operations up to an instance. */
-  hasExecuted(life: string, groupIdx: number, instanceId: number, smId?: number): boolean {
-    const position = this.#position(life, groupIdx);
+  /** Whether this incarnation of a replica (or one of its machines) has executed all known operations up to an instance. */
+  hasExecuted(incarnation: string, groupIdx: number, instanceId: number, smId?: number): boolean {
+    const position = this.#position(incarnation, groupIdx);
     const isNext = (operation: ExecutedOperation, index: number): boolean =>
       index >= position &&
       (smId === undefined || operation.smId === smId) &&
-      operation.instanceId > this.#heldBy(life, operation.smId);
+      operation.instanceId > this.#heldBy(incarnation, operation.smId);
     const next = this.history(groupIdx).find(isNext);
     return next === undefined || next.instanceId > instanceId;
   }
@@ -234,13 +235,13 @@ export class Operations {
   /**
    * Position of the next operation to execute. Operations that are already in the state of their machine are skipped.
    */
-  #position(life: string, groupIdx: number): number {
+  #position(incarnation: string, groupIdx: number): number {
     const history = this.history(groupIdx);
-    let index = this.#progress.get(life) ?? 0;
+    let index = this.#progress.get(incarnation) ?? 0;
     for (let next = history[index]; next !== undefined; next = history[++index]) {
-      if (next.instanceId > this.#heldBy(life, next.smId)) break;
+      if (next.instanceId > this.#heldBy(incarnation, next.smId)) break;
     }
-    this.#progress.set(life, index);
+    this.#progress.set(incarnation, index);
     return index;
   }
 
@@ -250,8 +251,8 @@ export class Operations {
     return history;
   }
 
-  #heldBy(life: string, smId = 0): number {
-    return this.#held.get(`${life}/${smId}`) ?? 0;
+  #heldBy(incarnation: string, smId = 0): number {
+    return this.#held.get(`${incarnation}/${smId}`) ?? 0;
   }
 
   #of(groupIdx: number, value: string): Proposed {
@@ -312,27 +313,27 @@ export class Operations {
   }
 
   /** The first operation that a machine really executes after a load shows what the loaded state had to contain. */
-  #prove(life: string, { smId = 0, result }: ExecutedOperation, canonical: ExecutedOperation): void {
-    const unproven = this.#unproven.get(`${life}/${smId}`);
+  #prove(incarnation: string, { smId = 0, result }: ExecutedOperation, canonical: ExecutedOperation): void {
+    const unproven = this.#unproven.get(`${incarnation}/${smId}`);
     if (unproven === undefined) return;
     if (result === NO_RESULT) return void (unproven.last = canonical);
-    this.#unproven.delete(`${life}/${smId}`);
-    this.#checkLoaded(life, unproven);
+    this.#unproven.delete(`${incarnation}/${smId}`);
+    this.#checkLoaded(incarnation, unproven);
   }
 
-  #checkLoaded(life: string, { smId, instanceId, state, last }: Unproven): void {
+  #checkLoaded(incarnation: string, { smId, instanceId, state, last }: Unproven): void {
     if (last === undefined || !areKnownToDiffer(state, last.state)) return;
     violated(
       'checkpoint',
-      `machine ${smId} on ${nodeOf(life)} has loaded its state as of instance ${instanceId}, but its stateHash is not the one ` +
-        `that it had after ${textOfOperation(last)} on ${otherThan(life, this.#reporters.get(last))}. ${LOADED_CAUSES}`,
+      `machine ${smId} on ${nodeOf(incarnation)} has loaded its state as of instance ${instanceId}, but its stateHash is not the one ` +
+        `that it had after ${textOfOperation(last)} on ${otherThan(incarnation, this.#reporters.get(last))}. ${LOADED_CAUSES}`,
     );
   }
 
-  #match(life: string, canonical: ExecutedOperation, operation: ExecutedOperation): void {
+  #match(incarnation: string, canonical: ExecutedOperation, operation: ExecutedOperation): void {
     const { smId = 0, instanceId } = operation;
-    const who = `machine ${smId} on ${nodeOf(life)}`;
-    const other = otherThan(life, this.#reporters.get(canonical));
+    const who = `machine ${smId} on ${nodeOf(incarnation)}`;
+    const other = otherThan(incarnation, this.#reporters.get(canonical));
     if (name(canonical) !== name(operation) || canonical.value !== operation.value)
       violated(
         'history',
@@ -340,7 +341,7 @@ export class Operations {
       );
     const differs = (what: string): never => {
       const held = [...this.#held].flatMap(([key, upTo]) =>
-        key.startsWith(`${life}/`) ? [[Number(key.slice(life.length + 1)), upTo] as const] : [],
+        key.startsWith(`${incarnation}/`) ? [[Number(key.slice(incarnation.length + 1)), upTo] as const] : [],
       );
       const causes = this.typed.has(smId) ? '' : ` ${causesOf(smId, instanceId, new Map(held))}`;
       return violated(

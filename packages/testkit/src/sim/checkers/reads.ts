@@ -15,7 +15,7 @@ export interface ReadCall {
   /** In true time. */
   readonly calledMs: number;
   /** Identifies the process that is asked. */
-  readonly life: string;
+  readonly incarnation: string;
   /** Calls `readBarrier`, which does not query a machine. */
   readonly isBarrier: boolean;
   /** The machine that is asked, if there may be several. */
@@ -24,15 +24,15 @@ export interface ReadCall {
   readonly boundMs: number;
   /** For session reads: the last instance that the session saw. */
   readonly sawUpTo: number;
-  /** For session reads: the session belongs to another life of the group. */
+  /** For session reads: the session belongs to another incarnation of the group. */
   readonly isForeign: boolean;
 }
 
 export interface ReadsOptions {
   /** Clocks keep their drift bound, and clients use lease reads. */
   readonly leases: boolean;
-  /** Whether this life of a replica (or one of its machines) has executed all known operations up to an instance. */
-  readonly hasExecuted: (life: string, groupIdx: number, instanceId: number, smId?: number) => boolean;
+  /** Whether this incarnation of a replica (or one of its machines) has executed all known operations up to an instance. */
+  readonly hasExecuted: (incarnation: string, groupIdx: number, instanceId: number, smId?: number) => boolean;
 }
 
 /** The time at which an instance was first known to be chosen. Both numbers rise. */
@@ -72,7 +72,7 @@ export class Reads {
   readonly #options: ReadsOptions;
   readonly #seen = new Map<number, Seen[]>();
   readonly #open = new Map<number, Open>();
-  /** The last instance at which a process answered a read of a machine, by life, group and machine. */
+  /** The last instance at which a process answered a read of a machine, by incarnation, group and machine. */
   readonly #last = new Map<string, number>();
   /** Number of answers by level. */
   readonly answers: Record<ReadLevel, number> = {
@@ -95,8 +95,9 @@ export class Reads {
   }
 
   /** The process has deleted its replica of the group. Local reads of a later one may see less. */
-  dropped(life: string, groupIdx: number): void {
-    for (const key of this.#last.keys()) if (key.startsWith(`${life}/${groupIdx}/`)) this.#last.delete(key);
+  dropped(incarnation: string, groupIdx: number): void {
+    for (const key of this.#last.keys())
+      if (key.startsWith(`${incarnation}/${groupIdx}/`)) this.#last.delete(key);
   }
 
   began(call: ReadCall): void {
@@ -106,23 +107,31 @@ export class Reads {
   /** `isRemoved`: when the read arrived, its node had stored its own removal from the group. */
   answered(id: number, instanceId: number, atMs: number, isRemoved = false): void {
     const read = this.#take(id);
-    const { groupIdx, level, isBarrier, life, least, smId } = read;
+    const { groupIdx, level, isBarrier, incarnation, least, smId } = read;
     const name = `${isBarrier ? 'a read barrier' : 'a read'} of group ${groupIdx} at level ${level}, #${id}`;
     this.answers[level]++;
     if (instanceId < least)
       violated('reads', `${name} is answered at ${instanceId}, but ${least} was seen before`);
     if (isRemoved) violated('reads', `${name} is answered by a node that knows of its removal`);
     if (read.isForeign)
-      violated('reads', `${name} is answered although its session belongs to another life of the group`);
+      violated(
+        'reads',
+        `${name} is answered although its session belongs to another incarnation of the group`,
+      );
     if (level === 'lease' && !this.#options.leases) {
       violated('reads', `${name} is answered, although leases are not read by`);
     }
     if (
-      !this.#options.hasExecuted(`${life}/${groupIdx}`, groupIdx, instanceId, isBarrier ? undefined : smId)
+      !this.#options.hasExecuted(
+        `${incarnation}/${groupIdx}`,
+        groupIdx,
+        instanceId,
+        isBarrier ? undefined : smId,
+      )
     ) {
       violated('reads', `${name} is answered at ${instanceId}, which its node has not executed`);
     }
-    if (!isBarrier) this.#goesOn(`${life}/${groupIdx}/${smId ?? 0}`, instanceId, name);
+    if (!isBarrier) this.#goesOn(`${incarnation}/${groupIdx}/${smId ?? 0}`, instanceId, name);
     this.seen(groupIdx, instanceId, atMs);
   }
 
@@ -132,13 +141,16 @@ export class Reads {
     violated('reads', `a read of group ${groupIdx} at level ${level}, #${id}, fails with ${code}`);
   }
 
-  /** Within one life, reads never go back, at any level. */
-  #goesOn(life: string, instanceId: number, name: string): void {
-    const last = this.#last.get(life) ?? 0;
+  /** Within one incarnation, reads never go back, at any level. */
+  #goesOn(incarnation: string, instanceId: number, name: string): void {
+    const last = this.#last.get(incarnation) ?? 0;
     if (instanceId < last) {
-      violated('reads', `${name} is answered by ${life} at ${instanceId}, and one before it at ${last}`);
+      violated(
+        'reads',
+        `${name} is answered by ${incarnation} at ${instanceId}, and one before it at ${last}`,
+      );
     }
-    this.#last.set(life, instanceId);
+    this.#last.set(incarnation, instanceId);
   }
 
   #leastOf({ groupIdx, level, calledMs, boundMs, sawUpTo }: ReadCall): number {

@@ -4,7 +4,14 @@
  */
 
 import zlib from 'node:zlib';
-import { boundStorage, configurationAfter, initialConfiguration, memberOf, type Configuration, type Member } from '@gaios/core';
+import {
+  boundStorage,
+  configurationAfter,
+  initialConfiguration,
+  memberOf,
+  type Configuration,
+  type Member,
+} from '@gaios/core';
 import { decodeBatch, type GroupMeta, type GroupWrite, type LogRecord, type Proposal } from '@gaios/sm-base';
 import { violated } from '../checkers/violation.ts';
 
@@ -180,14 +187,19 @@ export class ChosenLog {
   /** The node of this disk takes its value of the instance for chosen. */
   protected concludeOn(mirror: Mirror, instanceId: number): void {
     const name = `node ${mirror.nodeId} concludes ${this.groupIdx}/${instanceId}`;
-    const record = mirror.disk.records.get(instanceId) ?? violated('log', `${name}, which is not on its disk`);
-    const configuration = this.configurations[instanceId - 1] ?? violated('log', `${name} before the one below it`);
+    const record =
+      mirror.disk.records.get(instanceId) ?? violated('log', `${name}, which is not on its disk`);
+    const configuration =
+      this.configurations[instanceId - 1] ?? violated('log', `${name} before the one below it`);
     this.conclude(mirror, record, configuration);
   }
 
   protected conclude(_mirror: Mirror, { instanceId, value }: LogRecord, configuration: Configuration): void {
     if (instanceId <= this.length) return;
-    this.#entries.push({ value: Buffer.from(value), checksum: zlib.crc32(value, this.checksumAt(this.length)) });
+    this.#entries.push({
+      value: Buffer.from(value),
+      checksum: zlib.crc32(value, this.checksumAt(this.length)),
+    });
     let next = configuration;
     for (const proposal of decodeBatch(value).proposals) {
       const before = next;

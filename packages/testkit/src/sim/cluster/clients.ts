@@ -79,7 +79,7 @@ const FOLLOW_MS = 15;
 /** What is requested from the node, and what the checker expects of the answer. */
 interface Asked {
   readonly consistency: Consistency;
-  readonly check: Omit<ReadCall, 'life' | 'isBarrier'>;
+  readonly check: Omit<ReadCall, 'incarnation' | 'isBarrier'>;
 }
 
 export class Clients {
@@ -160,7 +160,9 @@ export class Clients {
     );
     const { barrier: isBarrier = false } = operation;
     const { smId } = operation;
-    watcher.check(() => watcher.reads.began({ ...asked.check, life: at.life, isBarrier, smId }));
+    watcher.check(() =>
+      watcher.reads.began({ ...asked.check, incarnation: at.incarnation, isBarrier, smId }),
+    );
     arrived(() => this.#read(planned, at, node, call, operation, asked));
   }
 
@@ -195,7 +197,7 @@ export class Clients {
     const { groupIdx, index: id } = planned;
     const { nodeId, process } = at;
     watcher.tell(nodeId, `client proposes #${id} to group ${groupIdx}`);
-    const { lives: boot } = at;
+    const { incarnations: boot } = at;
     watcher.check(() => watcher.calls.began({ id, groupIdx, nodeId, boot, values: values.map(textOfValue) }));
     for (const value of values) watcher.observer?.proposed(groupIdx, value);
     const options = this.#callOptions(planned);
@@ -254,7 +256,7 @@ export class Clients {
   ): void {
     const { watcher } = this.#parts;
     const { groupIdx, index: id } = planned;
-    const { nodeId, life, process, disk } = at;
+    const { nodeId, incarnation, process, disk } = at;
     this.#reading.set(call, process);
     const log = watcher.logs[groupIdx];
     const isRemoved = log?.knowsRemoval(nodeId, disk.storageId) === true;
@@ -277,7 +279,8 @@ export class Clients {
       // The disk has nothing of the group yet. The node has to learn from its directory or its peers that it is a member.
       const isNew =
         (code === 'UNKNOWN_GROUP' ||
-          (code === 'NOT_A_MEMBER' && watcher.observer?.isToldOutside({ nodeId, life }, groupIdx) !== false)) &&
+          (code === 'NOT_A_MEMBER' &&
+            watcher.observer?.isToldOutside({ nodeId, incarnation }, groupIdx) !== false)) &&
         log?.chosenUpTo(nodeId, disk.storageId) === 0;
       // The directory has taken the group from this node, or is just giving it back.
       const isMoved =

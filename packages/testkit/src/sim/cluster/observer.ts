@@ -6,13 +6,13 @@ import type { ExecuteContext, GroupWrite } from '@gaios/sm-base';
 import type { ChangeOptions, MembershipOperation, GroupStatus, Node, NodeStatus } from 'gaios';
 import type { SimDisk } from '../machine/disk.ts';
 
-/** The parts of a machine and its present life that are watched. */
+/** The parts of a machine and its present incarnation that are watched. */
 export interface WatchedNode {
   readonly nodeId: number;
-  /** Identifies this life. */
-  readonly life: string;
-  /** Number of lives so far, on whichever disk. */
-  readonly lives: number;
+  /** Identifies this incarnation. */
+  readonly incarnation: string;
+  /** Number of incarnations so far, on whichever disk. */
+  readonly incarnations: number;
   readonly disk: SimDisk;
   status(groupIdx: number): GroupStatus | undefined;
 }
@@ -52,7 +52,7 @@ export interface Observer {
   /** Without `end`, the process has died. */
   changeEnded(id: number, end?: ChangeEnd): void;
   /** Whether the peers have told this process that its node is not a member. */
-  isToldOutside(node: Pick<WatchedNode, 'nodeId' | 'life'>, groupIdx: number): boolean;
+  isToldOutside(node: Pick<WatchedNode, 'nodeId' | 'incarnation'>, groupIdx: number): boolean;
   /** Called after every event. */
   stepped(): void;
   /** Called a few times in each simulated second, with the status of each running node by its id. */

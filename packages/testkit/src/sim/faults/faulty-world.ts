@@ -85,7 +85,7 @@ export interface FaultyLinks {
 
 export interface FaultyNode {
   readonly nodeId: number;
-  readonly life: string;
+  readonly incarnation: string;
   readonly isUp: boolean;
   readonly isSound: boolean;
   readonly isImpaired: boolean;
@@ -97,7 +97,7 @@ export interface FaultyNode {
   node: Node | undefined;
   members: readonly NodeAddress[];
   disks: number;
-  lives: number;
+  incarnations: number;
   off: boolean;
   isAway: boolean;
   lost: boolean;

@@ -12,8 +12,8 @@
 import { drawing, drawNodes, oneNode, restart, Steps, type FaultRow } from './fault.ts';
 import { RolledBackDisk } from '../machine/rolled-back-disk.ts';
 
-/** Time between two restarts, long enough for peers to see the new life, ms. */
-const LIFE_MS = 60;
+/** Time between two restarts, long enough for peers to see the new incarnation, ms. */
+const UPTIME_MS = 60;
 
 export const lostDiskFaults = {
   wipedDisk: {
@@ -76,8 +76,8 @@ export const lostDiskFaults = {
       const logs = world.snapshotLogs(node);
       restart(node, 'kept');
       const steps = new Steps(world);
-      steps.after(LIFE_MS, () => restart(node, 'kept'));
-      steps.after(Math.max(3 * LIFE_MS, 0.5 * durationMs), () => {
+      steps.after(UPTIME_MS, () => restart(node, 'kept'));
+      steps.after(Math.max(3 * UPTIME_MS, 0.5 * durationMs), () => {
         const isThere = node.disk === disk && !node.off && !node.lost && !node.suspect && !node.isAway;
         // A node that was a quorum by itself could continue alone, because there are no peers that would notice.
         if (!isThere || !world.roster.mayLose(nodeId) || world.wasAlone(copy)) return;

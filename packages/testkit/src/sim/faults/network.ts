@@ -115,7 +115,7 @@ export const networkFaults = {
       undoAll(directionsOf(world, plan).map(([from, to]) => world.links.corrupt(from, to, plan.amount))),
   },
   straying: {
-    does: 'received payloads are also delivered to the next group, or, with a single group, as those of another life of it; amount: probability',
+    does: 'received payloads are also delivered to the next group, or, with a single group, as those of another incarnation of it; amount: probability',
     weight: 1,
     draw: drawing(someNodes, [200, 6_000], (random) => random.between(0.02, 0.3)),
     begin: (world, { nodes, amount }) => {

@@ -45,7 +45,7 @@ export const processFaults = {
     },
   },
   restartTwice: {
-    does: 'the process dies and restarts, dies again just before port call number amount of its new life, and restarts at the end',
+    does: 'the process dies and restarts, dies again just before port call number amount of its new incarnation, and restarts at the end',
     weight: 3,
     draw: (random, shape) => ({
       durationMs: random.between(20, 3_000),

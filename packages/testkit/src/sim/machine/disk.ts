@@ -31,7 +31,7 @@ export class SimDisk extends MemoryDisk {
    * Files in which a bit has flipped, by path. The value is the damaged file, because a new file may get the same path.
    */
   readonly #damagedFiles = new Map<string, unknown>();
-  /** State that machines keep beyond the life of their process, by group and machine. */
+  /** State that machines keep beyond the end of their process, by group and machine. */
   readonly kept = new Map<string, KeptState>();
   /** The same for machines on SQLite. */
   readonly databases = new Map<string, DatabaseFolder>();

@@ -1,5 +1,5 @@
 /**
- * One life of a node's process. Every callback of the process goes through `enter`, in order and one at a time. So the
+ * One incarnation of a node's process. Every callback of the process goes through `enter`, in order and one at a time. So the
  * process can pause, run slowly, or die: at a given time, or in the middle of a turn before its n-th port call.
  */
 

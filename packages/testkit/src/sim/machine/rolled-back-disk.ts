@@ -1,6 +1,6 @@
 /**
- * A running disk that was rolled back. Peers that have stored a later life of the disk must refuse it by themselves.
- * For all other peers (their disk is newer, or had not stored that life yet), the simulator acts as an operator who
+ * A running disk that was rolled back. Peers that have stored a later incarnation of the disk must refuse it by themselves.
+ * For all other peers (their disk is newer, or had not stored that incarnation yet), the simulator acts as an operator who
  * knows that they must not talk to the copy.
  */
 

@@ -97,7 +97,10 @@ export class MajorityPhase {
       return this.#end(hasServed ? 'served' : 'no majority');
     for (const node of this.#majority) node.boot();
     const versions = watcher.logs.map(({ configuration }) => configuration.version);
-    const situation = [...this.#majority.map(({ life, isUp }) => isUp && life), ...versions].join();
+    const situation = [
+      ...this.#majority.map(({ incarnation, isUp }) => isUp && incarnation),
+      ...versions,
+    ].join();
     if (situation !== this.#situation) {
       [this.#situation, this.#sinceMs] = [situation, nowMs];
       // A handler that cannot finish ends one process after the other, until the operator skips it.

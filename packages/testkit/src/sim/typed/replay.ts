@@ -21,7 +21,7 @@ export interface ReplayParts {
   readonly groupIdx: number;
   readonly history: readonly ExecutedOperation[];
   /** What replicas have loaded, or have at the end. */
-  readonly held: readonly (LoadedState & { readonly life: string })[];
+  readonly held: readonly (LoadedState & { readonly incarnation: string })[];
   readonly files: RealFiles;
   readonly failures: Failures;
   readonly skips: readonly Skip[];
@@ -97,13 +97,13 @@ const successorOf = async (
 const checkHeld = (
   { versions: { newest: machineClass }, history }: ReplayParts,
   states: readonly string[],
-  { life, instanceId, state }: ReplayParts['held'][number],
+  { incarnation, instanceId, state }: ReplayParts['held'][number],
 ): void => {
   const countUpTo = (last: number): number => history.findLastIndex((each) => each.instanceId <= last) + 1;
   const most = countUpTo(isOnSqlite(machineClass) ? instanceId + 1 : instanceId);
   if (states.slice(countUpTo(instanceId), most + 1).includes(state)) return;
   violated(
     'checkpoint',
-    `${machineClass.name} of ${life} differs from a replay up to instance ${instanceId}`,
+    `${machineClass.name} of ${incarnation} differs from a replay up to instance ${instanceId}`,
   );
 };

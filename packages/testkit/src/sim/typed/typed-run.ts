@@ -132,7 +132,7 @@ export class TypedRun {
         const machine = this.replicas.of(node, groupIdx, versions);
         if (machine === undefined || !world.roster.isMember(node.nodeId, groupIdx)) return [];
         const instanceId = node.status(groupIdx)?.executedUpTo ?? 0;
-        return { life: node.life, smId, instanceId, state: stateOf(machine, groupIdx) };
+        return { incarnation: node.incarnation, smId, instanceId, state: stateOf(machine, groupIdx) };
       });
       await replay({
         versions,
