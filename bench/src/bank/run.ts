@@ -80,7 +80,7 @@ const postgresSide = (
 const bareSide = (plan: Plan): Side<Row> => ({
   name: 'bare Node.js',
   isPeer: true,
-  measures: ({ hasBareSide = false }) => hasBareSide && !plan.alone,
+  measures: ({ hasBareSide = false }) => hasBareSide && !plan.alone && !plan.isHeadline,
   start: async () => {
     const { servers, target } = await startBare(plan.folder, accountsOf(plan));
     return withCallers(plan, servers, callersOf(plan, target));

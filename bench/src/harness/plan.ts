@@ -92,7 +92,7 @@ export interface Plan {
 export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   Without a suite or a row: the published rows in turns with the last release, and the
   bounds of behaviour, in ten minutes at most.
-  headline: the tables of docs/benchmarks.md, in about 30 minutes.
+  headline: the tables of docs/benchmarks.md, in about 16 minutes.
   --quick         a smoke run; targets are printed, not judged
   --only ROW      only rows whose name contains ROW, or ends with it if a $ follows;
                   may be repeated. memory: 1,000 clients for five minutes
@@ -100,7 +100,7 @@ export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   --markdown      print tables in markdown, as in docs/benchmarks.md
   --rounds N      repetitions, default 3; 1 in the default run, and with --only except for headline
   --seconds N     how long each side of a row is measured in each round. Default: 8 for rows in
-                  turns and 2 for others; half of that in the default run; 4 for headline
+                  turns and 2 for others; half of that in the default run; 3 for headline
   --groups LIST   numbers of groups for cluster, default 1,20,50,100
   --cpu-prof FOLDER  write CPU profiles of Gaios's processes to FOLDER; name one row with --only
   --pin           cluster and kv: keep the node with the clients on one core (taskset)
@@ -170,11 +170,11 @@ const paces = {
   },
   headline: {
     turns: 4,
-    turnMs: 1_000,
-    measureMs: 4_000,
-    warmMs: 2_000,
+    turnMs: 750,
+    measureMs: 3_000,
+    warmMs: 1_200,
     rowWarmMs: 1_500,
-    rowWarmCalls: 20_000,
+    rowWarmCalls: 12_000,
     settleMs: 100,
   },
 };
@@ -188,12 +188,9 @@ const published = [
 const near = ['cluster/g20/c100/near', 'cluster/g100/c100/near'];
 /** The rows of `bench headline`, which docs/benchmarks.md publishes. Each list is one table, and the most important come first. */
 export const headline: readonly (readonly string[])[] = [
-  ['cluster/g1/c1', 'cluster/g1/c100', 'cluster/g1/c1000', ...near],
+  ['cluster/g1/c1', 'cluster/g1/c100', 'cluster/g1/c1000', 'cluster/g20/c100/near'],
   ['shop/order/c50', 'shop/list/c50', 'shop/order/c1', 'shop/list/c1'],
-  [
-    ...['hot', 'even', 'shared', 'one'].flatMap((work) => [`bank/${work}/memory`, `bank/${work}/sqlite`]),
-    'bank/even/prepared',
-  ],
+  ['hot', 'even', 'one'].flatMap((work) => [`bank/${work}/memory`, `bank/${work}/sqlite`]),
 ];
 const peersBySuite: Partial<Record<Suite, readonly Peer[]>> = {
   shop: ['postgres', 'pg'],

@@ -197,12 +197,12 @@ describe('the command line', () => {
     expect(['cluster/g1/c1', 'cluster/g1/c10'].map(plan.wants)).toEqual([true, false]);
   });
 
-  test('headline has a step for each table, the engine first, and three rounds of four seconds', () => {
+  test('headline has a step for each table, the engine first, and three rounds of three seconds', () => {
     const { steps, rounds, turns, turnMs, measureMs } = parsePlan(['headline']);
     const rows = [...headline.flat(), 'cluster/g20/c100', 'machine/idle/cpu'];
     expect(steps.map(({ wants }) => rows.filter(wants))).toEqual(headline);
     expect(steps[0]?.suite).toBe('cluster');
-    expect([rounds, turns * turnMs, measureMs]).toEqual([3, 4_000, 4_000]);
+    expect([rounds, turns * turnMs, measureMs]).toEqual([3, 3_000, 3_000]);
   });
 
   test('a row of headline that is measured again has three rounds, too', () => {
@@ -210,14 +210,13 @@ describe('the command line', () => {
     expect(parsePlan(['--only', 'shop/list/c1']).rounds).toBe(1);
   });
 
-  test('headline has the engine with 1, 20 and 100 groups, which the node with the callers leads', () => {
+  test('headline has the engine with 1 and 20 groups, which the node with the callers leads', () => {
     const rows = clusterBlocks(parsePlan(['headline'])).flat();
     expect(rows.map(({ groups, clients, leader }) => [groups, clients, leader])).toEqual([
       [1, 1, 1],
       [1, 100, 1],
       [1, 1000, 1],
       [20, 100, 1],
-      [100, 100, 1],
     ]);
   });
 
