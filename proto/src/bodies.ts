@@ -23,7 +23,9 @@ export const firstTag = (encoded: protobuf.Writer): number =>
 
 export const bodyOf = <Kind extends keyof typeof gaios.v1>(envelope: Encoder, kind: Kind): Body<Kind> => {
   const body = `${kind.charAt(0).toLowerCase()}${kind.slice(1)}` as Uncapitalize<Kind>;
-  const tag = firstTag(envelope.encode({ [body]: {} }));
   const { encode } = gaios.v1[kind] as Encoder;
-  return { body, write: (wire, writer) => encode(wire, writer.uint32(tag).fork()).ldelim() };
+  // Found at the first use, since finding all tags would compile every encoder during the import.
+  let tag = 0;
+  const findTag = (): number => (tag = firstTag(envelope.encode({ [body]: {} })));
+  return { body, write: (wire, writer) => encode(wire, writer.uint32(tag || findTag()).fork()).ldelim() };
 };
