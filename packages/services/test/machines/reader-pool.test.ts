@@ -3,7 +3,13 @@
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../testkit/src/ports/virtual-clock.ts';
 import { READER_IDLE_MS, ReaderPool, WAITING_JOBS_MAX } from '../../src/machines/views/reader-pool.ts';
-import { QUICK_RUNS, SLOW_VIEW_MS, SlowViews } from '../../src/machines/views/slow-views.ts';
+import {
+  OUTLIER_AFTER_RUNS,
+  OUTLIER_MS_MAX,
+  QUICK_RUNS,
+  SLOW_VIEW_MS,
+  SlowViews,
+} from '../../src/machines/views/slow-views.ts';
 import { WorkMeter } from '../../src/machines/views/work-meter.ts';
 
 const newFile = () => {
@@ -138,6 +144,22 @@ test('pauses of the process move no view to a reader, but two long runs in a row
   const slow = new SlowViews();
   const moves = [900, 1, 900, 1, 900, 900].map((ms) => slow.ranOnNode(Map, 'a', ms, paused));
   expect(moves).toEqual([false, false, false, false, false, true]);
+});
+
+test.each([
+  ['rare', OUTLIER_AFTER_RUNS, OUTLIER_MS_MAX - 1, [false, false, false]],
+  ['frequent', OUTLIER_AFTER_RUNS - 1, SLOW_VIEW_MS, [true, false, false]],
+  ['very long', OUTLIER_AFTER_RUNS, OUTLIER_MS_MAX, [true, false, false]],
+])('only rare long runs leave a quick view on the node: %s', (_, shortRuns, longMs, moves) => {
+  const slow = new SlowViews();
+  const movesAfter = (count: number): boolean => {
+    for (let run = 0; run < count; run++) slow.ranOnNode(Map, 'a', 0.1, working);
+    return slow.ranOnNode(Map, 'a', longMs, working);
+  };
+  expect(moves.map(() => movesAfter(shortRuns))).toEqual(moves);
+  // The short runs before one outlier do not excuse the next.
+  movesAfter(1);
+  expect(slow.has(Map, 'a')).toBe(true);
 });
 
 test('the meter tells work from a pause', () => {
