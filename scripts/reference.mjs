@@ -30,7 +30,7 @@ const written = (name, about) => [name, about, readFileSync(join(root, `docs/ref
 /** The name of each file, what the index says about it, and its text. */
 const pages = [
   ...apiPages(declarations, complain),
-  ['errors', 'what each code means, and what to do', errorsPage(declarations, complain)],
+  ['errors', 'what each code means, and what to do', errorsPage(complain)],
   ['options', 'what `Node.run` takes', optionsPage(declarations)],
   [
     'tuning',

@@ -8,7 +8,6 @@ const script = `
   import { API_PAGES, LEFT_OUT } from './scripts/reference/api-contents.mjs';
   import { apiPages } from './scripts/reference/api.mjs';
   import { Declarations } from './scripts/reference/declarations.mjs';
-  import { errorsPage } from './scripts/reference/errors.mjs';
 
   const declarations = new Declarations();
   const complaintsOf = (write) => {
@@ -23,13 +22,7 @@ const script = `
     section.nodeMembers &&= section.nodeMembers.filter((name) => name !== 'backup');
   const unplaced = api();
 
-  const withComment = (comment) => {
-    declarations.commentOf = ({ name }) => (name === 'TIMEOUT' ? comment : 'It failed.\\n\\nWhat to do: Try again.');
-    return complaintsOf((complain) => errorsPage(declarations, complain));
-  };
-  const comments = ['', 'It is late.', 'What to do: Wait.', 'It is late.\\n\\nWhat to do:'];
-  const whole = withComment('It is late.\\n\\nWhat to do: Wait.');
-  console.log(JSON.stringify({ sound, unplaced, whole, partial: comments.map(withComment) }));`;
+  console.log(JSON.stringify({ sound, unplaced }));`;
 
 let complaints;
 beforeAll(async () => {
@@ -38,12 +31,6 @@ beforeAll(async () => {
   });
   complaints = JSON.parse(stdout);
 }, 120_000);
-
-test('an error code must say both what it means and what to do', () => {
-  expect(complaints.whole).toEqual([]);
-  const refusal = [expect.stringContaining('TIMEOUT needs a doc comment')];
-  expect(complaints.partial).toEqual([refusal, refusal, refusal, refusal]);
-});
 
 test('an export, and a member of Node, must have a place', () => {
   expect(complaints.sound).toEqual([]);

@@ -1,5 +1,5 @@
 /** The page of error codes. */
-import { subjectsOf } from './declarations.mjs';
+import { explanationOf, problemsOf, readErrorCodes, SUBJECTS } from './error-codes.mjs';
 import { code, linked, page, table } from './markdown.mjs';
 
 const INTRODUCTION = `Every expected failure is a \`GaiosError\`, and a call through a handle fails with its subclass \`CallError\`. Decide by
@@ -17,25 +17,20 @@ try {
 Before you repeat a command or a proposal, look at the error's \`outcome\`. With \`not-executed\`, it is safe to repeat. With
 \`unknown\`, it may have run. With \`executed\`, it has run, but its result is lost.`;
 
-/** `complain` is told of each code whose comment does not say what the error means and what to do. */
-export const errorsPage = (declarations, complain) => {
-  const comments = new Map(
-    declarations.propertiesOf('errorCodes').map((each) => [each.name, declarations.commentOf(each)]),
-  );
-  const rowOf = (name) => {
-    const [, meaning, advice] = /^(\S[^]*)\n\nWhat to do:\s+(\S[^]*)$/.exec(comments.get(name)) ?? [];
-    if (meaning !== undefined) return [code(name), linked(meaning), linked(advice)];
-    complain(
-      `The error code ${name} needs a doc comment with two paragraphs: what the error means, and one that begins with "What to do:".`,
-    );
-    return [];
+/** `complain` is told of each code that has no place on the page, or is not explained. */
+export const errorsPage = (complain) => {
+  const codes = readErrorCodes();
+  for (const problem of problemsOf(codes)) complain(problem);
+  const rowOf = (each) => {
+    const { meaning = '', advice = '' } = explanationOf(each);
+    return [code(each.name), linked(meaning), linked(advice)];
   };
   return page(
     'Error codes',
     INTRODUCTION,
-    subjectsOf(declarations.sourceOf('errorCodes'), [...comments.keys()]).map(([subject, names]) => [
+    SUBJECTS.map((subject) => [
       `## ${subject}`,
-      table(['code', 'meaning', 'what to do'], names.map(rowOf)),
+      table(['code', 'meaning', 'what to do'], codes.filter((each) => each.subject === subject).map(rowOf)),
     ]),
   );
 };

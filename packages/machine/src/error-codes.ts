@@ -1,0 +1,79 @@
+/** The error codes of this package. After a change, run `npm run error-codes` (CONTRIBUTING.md, "An error code"). */
+
+export const errorCodes = {
+  // Handles, typed machines and recipes
+  /**
+   * The machine has no command, view, feed or effect with this name, or its state lacks the path of `gaios machine show`.
+   *
+   * What to do: Check the name against `facts.known`. If the member is new, deploy it to the nodes first.
+   */
+  UNKNOWN_NAME: 'the machine has no such member',
+  /**
+   * The command changed nothing, because it would add to an outbox that is full.
+   *
+   * What to do: Find out why the outbox does not drain: a performer is missing or fails, or dead letters have piled up.
+   * Then call again (docs/effects.md, "The backlog").
+   */
+  BACKLOG_FULL: 'the outbox of the machine is full: its effects are not being performed',
+  /**
+   * The machine forgot this caller while a command was under way, so the command may or may not have run.
+   *
+   * What to do: Read the state, or repeat the command with the same `idempotencyKey`. The handle itself goes on
+   * working.
+   */
+  SESSION_EXPIRED: 'the session has ended',
+  /**
+   * The key function of a member has thrown, has run for half a second, or has not returned a string.
+   *
+   * What to do: Correct the function. The node's log has the cause.
+   */
+  KEY_FAILED: 'the key function failed',
+  /**
+   * Code kept a part of the state after its handler had returned, for example in a field or a closure, and used it
+   * later. Or it wrote to the state or the database while no handler was running, for example after an `await`.
+   *
+   * What to do: Read the part that `facts.path` names from `this.state` in each handler. If you need it for longer,
+   * copy it with `structuredClone`. For work that waits, use an effect or a timer.
+   */
+  TRANSACTION_ENDED: 'a part of the state was used outside of the handler that read it',
+  /**
+   * The stored data needs an older version of the class, which this node does not have.
+   *
+   * What to do: Restore the old class, and name it as `static previous` in the version after it
+   * (docs/without-releases.md). If the machine runs under a release, give the node the option `machines`.
+   */
+  MACHINE_VERSION_MISSING: 'the data needs a version of the machine that this node does not have',
+  /**
+   * The fields of `state`, the migrations or `static groups` were changed without a new version of the class.
+   *
+   * What to do: Restart the node with the previous code. Make the change in a new version (docs/without-releases.md).
+   * The number of groups can never change.
+   */
+  MACHINE_FIELDS_CHANGED: 'the class of the machine was changed without a new version',
+  /**
+   * `migrate`, or a step of `migrations`, threw. The old version stays in force, and its state is unchanged.
+   *
+   * What to do: Read the error with `gaios machine failures`. Correct the migration, and deploy it again.
+   */
+  MACHINE_MIGRATION_FAILED: 'the migration to a new version of the machine failed',
+  /**
+   * The handler threw, or produced a value that cannot be stored. Gaios undid all its changes.
+   *
+   * What to do: Read the error with `gaios machine failures`, fix the bug, and deploy (docs/failures.md).
+   */
+  COMMAND_FAILED: 'the handler of the command failed',
+  /**
+   * The idempotency key was already used with another command or argument. This call changed nothing.
+   *
+   * What to do: Use a new key for each new command. When you repeat a command, pass exactly the same argument.
+   */
+  IDEMPOTENCY_KEY_REUSED: 'the idempotency key was already used for another command or argument',
+  /**
+   * The machine has no room to remember another idempotency key for this caller. This call changed nothing.
+   *
+   * What to do: Try again when older keys have expired. To make more room, raise `idempotencyBytesMax` with `setLimits`
+   * (docs/clients.md, "Idempotency keys").
+   */
+  IDEMPOTENCY_KEYS_FULL:
+    'the machine has no room for another idempotency key of this caller; try again when older ones have expired',
+} as const;
