@@ -2,9 +2,7 @@
  * Encodes and decodes payloads. A payload contains everything that one turn of the event loop has for one peer.
  * Encoding trusts its caller; decoding validates everything.
  *
- * Numbers are encoded as doubles. For an `Accept` with ten values of 100 bytes (Node 20, only generated code), doubles
- * take 2.6 µs to encode, 1.5 µs to decode, and 1170 bytes. With uint64, it is 2.6 µs, 2.0 µs (with Long objects), and
- * 1110 bytes. The difference is small, and doubles are simpler: they need no Long objects.
+ * Large integers are encoded as doubles. A uint64 would save few bytes, and each would be decoded into a Long object.
  */
 
 import type { CheckpointMessage } from '@gaios/checkpoint';

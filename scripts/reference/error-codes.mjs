@@ -39,9 +39,9 @@ export const readErrorCodes = () =>
     .flatMap((file) => codesIn(file, readFileSync(join(root, file), 'utf8')))
     .toSorted((a, b) => SUBJECTS.indexOf(a.subject) - SUBJECTS.indexOf(b.subject));
 
-/** What a code means, and what to do. Both are undefined if its comment lacks one. */
+/** What a code means, and what to do. Both are empty if its comment lacks one. */
 export const explanationOf = ({ comment }) => {
-  const [, meaning, advice] = /^(\S[^]*)\n\nWhat to do:\s+(\S[^]*)$/.exec(comment) ?? [];
+  const [, meaning, advice] = /^(\S[^]*)\n\nWhat to do:\s+(\S[^]*)$/.exec(comment) ?? ['', '', ''];
   return { meaning, advice };
 };
 
@@ -51,7 +51,7 @@ export const problemsOf = (codes) =>
     return [
       first !== code && `is also in ${first.file}`,
       !SUBJECTS.includes(code.subject) && `needs one of these line comments above it: ${SUBJECTS.join('; ')}`,
-      explanationOf(code).meaning === undefined &&
+      explanationOf(code).meaning === '' &&
         'needs a doc comment with two paragraphs: what the error means, and one that begins with "What to do:"',
     ].flatMap((problem) => (problem ? `${code.file}: the error code ${code.name} ${problem}.` : []));
   });

@@ -22,7 +22,7 @@ export const errorsPage = (complain) => {
   const codes = readErrorCodes();
   for (const problem of problemsOf(codes)) complain(problem);
   const rowOf = (each) => {
-    const { meaning = '', advice = '' } = explanationOf(each);
+    const { meaning, advice } = explanationOf(each);
     return [code(each.name), linked(meaning), linked(advice)];
   };
   return page(

@@ -31,6 +31,7 @@ const DELETING = [
   '.gatherDrop()',
   '.removeFolder()',
   'goneOf()',
+  '.planRemoval()',
 ];
 
 /** `mayReplaceLog` asks the gate for an installation. */
@@ -44,7 +45,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'checkpoint/store/fork-note',
     'checkpoint/store/writer',
     'checkpoint/transfer/staging',
-    ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
+    ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial'),
     ...inFile('sm-folder/store-folder', 'makeEmpty', 'removeCopy'),
     'backups/adapters/temporary-folders',
     'operations/repair/pending',
@@ -60,7 +61,9 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
   ],
   'carries out what its caller has asked the gate for': [
     'checkpoint/adapters/node-files',
-    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#removeUnwanted', '#finishMove'),
+    ...inFile('checkpoint/store/store', 'remove', 'removeGroup'),
+    ...inFile('checkpoint/store/unlisted', '#removeUnwanted'),
+    ...inFile('checkpoint/store/folder-moves', 'planRemoval', 'finish'),
     ...inFile('engine/checkpoints/manager', 'forget', 'removeStates'),
     ...inFile('engine/driver/guarded-replica', 'truncate', 'install'),
     ...inFile('engine/execution/installation', 'start'),

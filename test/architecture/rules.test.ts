@@ -42,7 +42,30 @@ const GATE = 'data is deleted only through the gate';
 const MEMBERS = 'purges, backups and removals get members from one call';
 const SHORT = 'a call that may do less than it was asked is checked';
 
+const FOLDER_CYCLES = 'folders form no cycle';
+const PACKAGE_CYCLES = 'packages form no cycle';
+const CODES = 'an error code is raised only in its layer, or above';
+
+/** Pairs of a file of the engine and a file that it imports. */
+const importing = (...pairs: (readonly [string, string])[]): Sources =>
+  Object.fromEntries(
+    pairs.map(([from, to]) => [`packages/engine/src/${from}`, `import type { X } from '${to}';`]),
+  );
+const codeIn = (name: string): Sources => ({
+  [`packages/${name}/src/error-codes.ts`]: `export const errorCodes = { LATE: 'it is late' } as const;`,
+});
+const RAISES_LATE = runtime(`import { GaiosError } from '@gaios/sm-base'; throw new GaiosError('LATE');`);
+
 const broken: readonly (readonly [string, Sources])[] = [
+  [FOLDER_CYCLES, importing(['a/x.ts', '../b/x.ts'], ['b/y.ts', '../a/y.ts'])],
+  [
+    FOLDER_CYCLES,
+    importing(['a/deep/x.ts', '../../b/x.ts'], ['b/y.ts', '../c/x.ts'], ['c/y.ts', '../a/y.ts']),
+  ],
+  [FOLDER_CYCLES, importing(['a/b/x.ts', '../c/x.ts'], ['a/c/y.ts', '../b/y.ts'])],
+  [PACKAGE_CYCLES, { ...base(`import type { X } from '@gaios/engine/internal';`), ...RAISES_LATE }],
+  [CODES, { ...codeIn('backups'), ...RAISES_LATE }],
+  [CODES, RAISES_LATE],
   [SHORT, runtime(`if (isLong) encoder.encodeInto(text, bytes);`)],
   [SHORT, runtime(`tried(() => fs.writeSync(fd, text));`)],
   [SHORT, runtime(`void readSync(fd, header);`)],
@@ -122,6 +145,10 @@ const broken: readonly (readonly [string, Sources])[] = [
 ];
 
 const kept: readonly (readonly [string, Sources])[] = [
+  [FOLDER_CYCLES, importing(['a/x.ts', '../b/x.ts'], ['a/y.ts', './deep/x.ts'], ['a/deep/y.ts', '../x.ts'])],
+  [PACKAGE_CYCLES, RAISES_LATE],
+  [CODES, { ...codeIn('sm-base'), ...RAISES_LATE }],
+  [CODES, { ...codeIn('backups'), ...runtime(`if (error.code === 'LATE') retry();`) }],
   [SHORT, runtime(`const { read } = encoder.encodeInto(text, bytes); done += writeSync(fd, bytes);`)],
   [SHORT, runtime(`const { buffer, bytesRead } = await file.read(bytes, 0, 100, 0);`)],
   [

@@ -360,26 +360,86 @@ export const foldersAreSmall: Rule = ({ files }) => {
     .map((folder) => `${folder} has more than ${FOLDER_FILES_MAX} files`);
 };
 
-/** Includes imports of types, because two files that need each other are really one. */
-export const noCycles: Rule = ({ files }) => {
-  const edges = new Map(
-    files.map((file) => [
-      file.path,
-      file.imports
-        .filter(({ specifier }) => isRelative(specifier))
-        .map(({ specifier }) => resolve(file, specifier)),
-    ]),
-  );
+type Graph = ReadonlyMap<string, readonly string[]>;
+
+const graphOf = (edges: readonly (readonly [from: string, to: string])[]): Graph => {
+  const graph = new Map<string, string[]>();
+  for (const [from, to] of edges) graph.set(from, [...new Set([...(graph.get(from) ?? []), to])]);
+  return graph;
+};
+
+const cyclesIn = (graph: Graph): string[] => {
   const done = new Set<string>();
   const found: string[] = [];
   const follow = (path: string, trail: readonly string[]): void => {
     if (trail.includes(path)) found.push([...trail.slice(trail.indexOf(path)), path].join(' → '));
     if (trail.includes(path) || done.has(path)) return;
-    for (const next of edges.get(path) ?? []) follow(next, [...trail, path]);
+    for (const next of graph.get(path) ?? []) follow(next, [...trail, path]);
     done.add(path);
   };
-  for (const path of edges.keys()) follow(path, []);
+  for (const path of graph.keys()) follow(path, []);
   return found;
+};
+
+/** Includes imports of types, because two files that need each other are really one. */
+const relativeImports = (files: readonly SourceFile[]): (readonly [string, string])[] =>
+  files.flatMap((file) =>
+    file.imports
+      .filter(({ specifier }) => isRelative(specifier))
+      .map(({ specifier }) => [file.path, resolve(file, specifier)] as const),
+  );
+
+export const noCycles: Rule = ({ files }) => cyclesIn(graphOf(relativeImports(files)));
+
+/**
+ * Compares the folders that have the same parent, each with all that it contains. A subfolder is a part of its parent,
+ * so it may use the parent's own files and be used by them. `noCycles` covers those.
+ */
+export const noFolderCycles: Rule = ({ files }) => {
+  const edges = relativeImports(files).flatMap((paths) => {
+    const [from = [], to = []] = paths.map((path) => posix.dirname(path).split('/'));
+    const at = from.findIndex((name, index) => name !== to[index]);
+    if (at < 0 || at === to.length) return [];
+    return [[from.slice(0, at + 1).join('/'), to.slice(0, at + 1).join('/')] as const];
+  });
+  return cyclesIn(graphOf(edges));
+};
+
+/** The folder of the workspace's package with this specifier. */
+const ownerOf = (specifier: string): string | undefined =>
+  Object.entries(layers).find(([, { name }]) => name === packageOf(specifier))?.[0];
+
+/** Which packages each one imports, by their folders. */
+export const packageGraph = ({ files }: Workspace): Graph =>
+  graphOf(
+    files.flatMap(({ path, imports }) =>
+      imports.flatMap(({ specifier }) => {
+        const owner = inWorkspace(specifier) ? ownerOf(specifier) : undefined;
+        return owner === undefined || owner === folderOf(path) ? [] : [[folderOf(path), owner] as const];
+      }),
+    ),
+  );
+
+/** It holds whatever the table of layers allows. */
+export const noPackageCycles: Rule = (workspace) => cyclesIn(packageGraph(workspace));
+
+/** A package raises its own codes and those of the packages below it. It may react to any, since they come over the wire. */
+export const codesAreRaisedInTheirLayer: Rule = (workspace) => {
+  const graph = packageGraph(workspace);
+  const withPrefix = ({ uses }: SourceFile, prefix: string): string[] =>
+    [...uses].filter((use) => use.startsWith(prefix)).map((use) => use.slice(prefix.length));
+  const owners = new Map(
+    workspace.files
+      .filter(({ path }) => path.endsWith('/src/error-codes.ts'))
+      .flatMap((file) => withPrefix(file, 'key ').map((code) => [code, folderOf(file.path)] as const)),
+  );
+  return workspace.files.flatMap((file) => {
+    const below = new Set([folderOf(file.path)]);
+    for (const folder of below) for (const next of graph.get(folder) ?? []) below.add(next);
+    return withPrefix(file, 'raises ')
+      .filter((code) => !below.has(owners.get(code) ?? ''))
+      .map((code) => `${file.path} raises ${code}, which belongs to ${owners.get(code) ?? 'no package'}`);
+  });
 };
 
 export const namedExportsAndNoEnums: Rule = ({ files }) =>
@@ -415,7 +475,7 @@ const AS_VALUES: Readonly<Record<string, readonly string[]>> = {
   'packages/sm-base/src/dates.ts': ['Date'],
   'packages/codec/src/date-text.ts': ['Date'],
   'packages/codec/src/kinds.ts': ['Date'],
-  'packages/codec/src/reader.ts': ['Date', 'globalThis'],
+  'packages/codec/src/decoding/reader.ts': ['Date', 'globalThis'],
 };
 
 /**
@@ -499,6 +559,9 @@ export const rules: Readonly<Record<string, Rule>> = {
   'the CLI declares its commands in commands/': commandsHaveOneHome,
   'no folder is crowded': foldersAreSmall,
   'there are no import cycles': noCycles,
+  'folders form no cycle': noFolderCycles,
+  'packages form no cycle': noPackageCycles,
+  'an error code is raised only in its layer, or above': codesAreRaisedInTheirLayer,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,
   'exports are listed by name': exportsAreListed,
   'the pure layers use no clock, randomness, process or promise': pureLayersAreFunctions,

@@ -147,6 +147,13 @@ const noteCall = (node: Syntax, facts: Facts): void => {
   facts.imports.push({ specifier: nameOf(first?.['expression']), typeOnly: false });
 };
 
+/** `new GaiosError('CODE')`, or a subclass. */
+const noteError = ({ callee, arguments: all }: Syntax, { uses }: Facts): void => {
+  const code = (all as Syntax[] | null)?.[0]?.['expression'];
+  if (/^(Gaios|Call)Error$/.test(nameOf(callee)) && isSyntax(code) && code['type'] === 'StringLiteral')
+    uses.add(`raises ${nameOf(code)}`);
+};
+
 /** Of `a`, `a.b` or `a.#b`. */
 const lastNameOf = (node: unknown): string => {
   if (!isSyntax(node)) return '';
@@ -181,6 +188,7 @@ const note: Readonly<Record<string, (node: Syntax, facts: Facts) => void>> = {
   ExportAllDeclaration: noteImport,
   ExportNamedDeclaration: noteImport,
   CallExpression: noteCall,
+  NewExpression: noteError,
   MemberExpression: noteMember,
   ExpressionStatement: (node, facts) => noteUnused(node['expression'], facts),
   UnaryExpression: (node, facts) => {
@@ -189,6 +197,9 @@ const note: Readonly<Record<string, (node: Syntax, facts: Facts) => void>> = {
   // Who calls a callback may drop its result.
   ArrowFunctionExpression: (node, facts) => noteUnused(node['body'], facts),
   VariableDeclarator: noteDeclarator,
+  KeyValueProperty: ({ key }, { uses }) => {
+    if (/^[A-Z][A-Z\d_]+$/.test(nameOf(key))) uses.add(`key ${nameOf(key)}`);
+  },
   Identifier: (node, { uses }) => uses.add(nameOf(node)),
   TsTypeReference: (node, { uses }) => uses.add(`type ${nameOf(node['typeName'])}`),
   TsImportType: (node, { imports }) => imports.push({ specifier: nameOf(node['argument']), typeOnly: true }),

@@ -95,13 +95,8 @@ export {
   type ReplayOperation,
 } from './creation/replayer.ts';
 export { Sender, type SenderPorts, type SenderTask } from './transfer/sender.ts';
-export {
-  CheckpointStore,
-  type Pin,
-  type StoredCheckpoint,
-  type StoreOptions,
-  type StorePorts,
-} from './store/store.ts';
+export { CheckpointStore, type Pin, type StoreOptions, type StorePorts } from './store/store.ts';
+export type { StoredCheckpoint } from './store/stored.ts';
 export { Alarm, sleep, type DeadlineBook, type Due, type Time } from './base/time.ts';
 export { TokenBucket } from './transfer/token-bucket.ts';
 export { CheckpointWriter, type CheckpointFacts, type WriterOptions } from './store/writer.ts';

@@ -1,8 +1,8 @@
 /** `@gaios/codec/internal`: for the other packages of Gaios. It may change in any release. */
-export { decodeArgument, decodeLoggedState } from './decode.ts';
+export { decodeArgument, decodeLoggedState } from './decoding/decode.ts';
 export { encodeOwn } from './encode.ts';
 export { Encoded } from './encoded.ts';
-export { KeyBudget } from './key-budget.ts';
+export { KeyBudget } from './decoding/key-budget.ts';
 export { measurePinned } from './encode-pieces.ts';
 export { LargeMap } from './large-map.ts';
 export { partsOf, type KeptEntries, type Pinned } from './lazy.ts';

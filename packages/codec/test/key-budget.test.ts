@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { decodeState, decodeValue, encodeValue } from '../src/index.ts';
 import { decodeArgument, KeyBudget } from '../src/internal.ts';
-import { hashOf } from '../src/key-budget.ts';
+import { hashOf } from '../src/decoding/key-budget.ts';
 
 const times = <T>(length: number, make: (n: number) => T): T[] =>
   Array.from({ length }, (_, n) => make(n + 1));

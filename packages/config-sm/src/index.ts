@@ -22,10 +22,15 @@ export {
   type DirectoryCommand,
   type DirectoryCommandKind,
   type DirectoryCommandMap,
-} from './directory-commands.ts';
-export { errorOf, GroupDirectory, type DirectoryOptions, type DirectoryResult } from './directory.ts';
-export { decodeDirectory, encodeDirectory, type DirectoryState } from './directory-state.ts';
-export type { Announcement, GroupEntry, GroupState } from './directory-state.ts';
+} from './directory/directory-commands.ts';
+export {
+  errorOf,
+  GroupDirectory,
+  type DirectoryOptions,
+  type DirectoryResult,
+} from './directory/directory.ts';
+export { decodeDirectory, encodeDirectory, type DirectoryState } from './directory/directory-state.ts';
+export type { Announcement, GroupEntry, GroupState } from './directory/directory-state.ts';
 export {
   decideDuty,
   LeaderDuties,

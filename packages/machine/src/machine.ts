@@ -9,7 +9,7 @@ import {
 } from '@gaios/sm-base';
 import type { Contents, Slices, Snapshot } from '@gaios/sm-base';
 import { hashState } from './hashes/state.ts';
-import { legacyVersionOf, migratedState } from './replay/migration.ts';
+import { legacyVersionOf, migratedState } from './memory/replay/migration.ts';
 import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
 import { hasShortWrite, isProneToShortWrite, SHORT_WRITE_BYTES_MIN } from './memory/short-writes.ts';

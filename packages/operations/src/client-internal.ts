@@ -18,14 +18,5 @@ export { autopilotLines } from './health/members.ts';
 export { runs } from './health/group.ts';
 export { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './top/limits.ts';
 export { clientPsk, isLoopbackIp, mismatchOf, pskOf } from '@gaios/transport-ws/secrets/internal';
-export {
-  counted,
-  distinct,
-  groupBy,
-  grouped,
-  groupsText,
-  nodesText,
-  ranges,
-  shortRanges,
-  timeText,
-} from '@gaios/backups/util/internal';
+export { distinct, groupBy, grouped, timeText } from '@gaios/backups/util/internal';
+export { counted, groupsText, nodesText, ranges, shortRanges } from '@gaios/sm-base/internal';

@@ -2,7 +2,7 @@
 
 import { MapMachine, Queue, ReplicatedMap } from '@gaios/recipes';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { Decoder } from '../../codec/src/decode.ts';
+import { Decoder } from '../../codec/src/decoding/decode.ts';
 import { Encoder } from '../../codec/src/encoder.ts';
 import { Drafts } from '../../machine/src/transaction/drafts.ts';
 import { start } from './stage.ts';

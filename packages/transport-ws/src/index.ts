@@ -1,5 +1,6 @@
 /** `@gaios/transport-ws`: the `Transport` port over mutually authenticated WebSockets. */
-export { WebSocketTransport, type TransportPorts } from './transport.ts';
+export { WebSocketTransport } from './transport.ts';
+export type { TransportPorts } from './options.ts';
 export {
   transportOptionRows,
   type OptionRow,

@@ -1,7 +1,22 @@
 /** All numeric options of the transport with their limits and defaults, and the check of all options. */
 
-import { GaiosError, parseAddress, type PeerAddress } from '@gaios/sm-base';
+import {
+  GaiosError,
+  parseAddress,
+  type PeerAddress,
+  type Clock,
+  type Logger,
+  type Metrics,
+  type Random,
+} from '@gaios/sm-base';
 import { isLoopbackHost } from './loopback.ts';
+
+export interface TransportPorts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger?: Logger;
+  readonly metrics?: Metrics;
+}
 
 export interface OptionRow {
   readonly byDefault: number;

@@ -14,26 +14,16 @@ import {
   GaiosError,
   parseAddress,
   type Channel,
-  type Clock,
   type Identity,
-  type Logger,
-  type Metrics,
   type Verdict,
 } from '@gaios/sm-base';
 import { Resolver } from '@gaios/sm-base/internal';
-import type { PeerAddress, PeerStatus, Random, Timer, Transport, TransportHandlers } from '@gaios/sm-base';
+import type { PeerAddress, PeerStatus, Transport, TransportHandlers } from '@gaios/sm-base';
 import { OPEN_DISCOVERY, type DiscoveryNetwork, type DiscoveryOptions } from '@gaios/sm-base/internal';
 import type { WebSocket } from 'ws';
-import { closeNames, duplicate, kindOf, type Refusal } from './close-codes.ts';
+import { closeNames, duplicate, type Refusal } from './close-codes.ts';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
-import {
-  Credentials,
-  plainTextEnded,
-  provingWith,
-  secretsDiffer,
-  stillFitting,
-  type Credential,
-} from './credentials.ts';
+import { Credentials, provingWith, secretsDiffer, stillFitting, type Credential } from './credentials.ts';
 import { Dial } from './dial.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
 import { protocolVersions, type Hello } from './hello.ts';
@@ -46,6 +36,7 @@ import {
   isSecured,
   peerViolations,
   type TransportOptions,
+  type TransportPorts,
   type TransportTls,
   type TransportTuning,
 } from './options.ts';
@@ -55,13 +46,8 @@ import { Questions } from './questions.ts';
 import { Renewals } from './renewals.ts';
 import { questionPath, upgradePath } from './socket-options.ts';
 import { certified, whyNoNode, whyNotNode, type NodeOnRecord } from './tls.ts';
-
-export interface TransportPorts {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger?: Logger;
-  readonly metrics?: Metrics;
-}
+import { Reporter } from './upkeep/reporter.ts';
+import { Sweeper } from './upkeep/sweeper.ts';
 
 interface Dialled {
   readonly link: Link;
@@ -77,13 +63,6 @@ type Certified = TLSSocket | undefined;
 const flushPollMs = 5;
 /** How long the peers may take to answer a close frame before their sockets are destroyed, ms. */
 const closeWaitMs = 250;
-/** Silence is measured in steps of this fraction of `redialAfterMs`. */
-const sweepsPerRedial = 8;
-/** After this share of such a step, a heartbeat takes the next sweep with it. */
-const earlySweepShare = 3 / 4;
-/** Each complaint is logged at most once in this time, ms. The counters include all of them. */
-const complaintEveryMs = 10_000;
-
 export class WebSocketTransport implements Transport {
   readonly #options: TransportOptions;
   readonly #ports: TransportPorts;
@@ -102,17 +81,14 @@ export class WebSocketTransport implements Transport {
   readonly #handshaking = new Set<Connection>();
   /** The sockets of authenticated nodes that were refused only because they are no peers yet. */
   readonly #newcomers = new WeakSet<Socket>();
-  readonly #complainedMs = new Map<string, number>();
+  readonly #reporter: Reporter;
+  readonly #sweeper: Sweeper;
   readonly #observer: LinkObserver;
   #questions: Questions | undefined;
   /** A certificate for the host of one of these addresses stands for any node. */
   #shared: readonly string[] = [];
   #self: Identity | undefined;
-  #handlers: TransportHandlers | undefined;
   #commits: () => number = () => 0;
-  #sweepTimer: Timer | undefined;
-  #sweptMs = 0;
-  #pingedMs = 0;
   #address: string | undefined;
   #closing: Promise<void> | undefined;
 
@@ -123,7 +99,17 @@ export class WebSocketTransport implements Transport {
     this.#ports = ports;
     this.#credentials = new Credentials(options);
     this.#renewals = new Renewals(this.#tuning);
-    this.#observer = this.#observe();
+    this.#reporter = new Reporter(ports, () => this.#closed());
+    this.#sweeper = new Sweeper({
+      clock: ports.clock,
+      tuning: this.#tuning,
+      peers: this.#peers,
+      credentials: this.#credentials,
+      renewals: this.#renewals,
+      isClosing: () => this.#closed(),
+      pinged: (peer) => this.#redialIfIntroduced(peer),
+    });
+    this.#observer = this.#reporter.observer((link) => this.#dial(link));
     this.#resolver = new Resolver(this.#tuning.lookupWaitMs, { clock: ports.clock, lookUp: lookUpPeer });
     this.#port = new PeerPort({
       tls: options.tls,
@@ -131,11 +117,11 @@ export class WebSocketTransport implements Transport {
       loopbackOnly: !isSecured(options),
       tuning: this.#tuning,
       metrics: ports.metrics,
-      onBadCertificate: (facts) => this.#complain('TLS refuses the certificate of a caller', facts),
+      onBadCertificate: (facts) => this.#reporter.complain('TLS refuses the certificate of a caller', facts),
       // While a secret is changed, peers try the new one first. So this is trouble only for the dialler, who reports it.
       onNoKey: (from) => {
-        this.#count('refused', { by: 'self' });
-        this.#complain('connection refused', { from, reason: secretsDiffer }, 'info');
+        this.#reporter.count('refused', { by: 'self' });
+        this.#reporter.complain('connection refused', { from, reason: secretsDiffer }, 'info');
       },
     });
   }
@@ -156,8 +142,8 @@ export class WebSocketTransport implements Transport {
       resolver: this.#resolver,
       listen: (address) => this.#listen(address),
       peerAddresses: () => [...this.#peers.values()].flatMap((peer) => peer.addresses),
-      onTurnedAway: () => this.#count('turned_away', { why: 'too-many' }),
-      onHandshakeFailed: (connection, closed) => this.#handshakeFailed(connection, closed),
+      onTurnedAway: () => this.#reporter.count('turned_away', { why: 'too-many' }),
+      onHandshakeFailed: (connection, closed) => this.#reporter.handshakeFailed(connection, closed),
     });
     this.#port.serve(questionPath, (ws, socket, tls) =>
       questions.accept(ws, socket, credentials.forAccepting(socket, tls)),
@@ -177,12 +163,11 @@ export class WebSocketTransport implements Transport {
     this.#port.serve(upgradePath, (ws, socket, tls) =>
       this.#accept(ws, socket, this.#credentials.forAccepting(socket, tls)),
     );
-    this.#handlers = handlers;
+    this.#reporter.handlers = handlers;
     // Also used while closing. A node that reported fewer commits then would be taken for a restored copy.
     this.#commits = () => handlers.commits?.() ?? 0;
     this.setPeers(this.#options.peers);
-    this.#pingedMs = this.#ports.clock.monotonicMs();
-    this.#sweepLater();
+    this.#sweeper.start();
   }
 
   checkPeers(peers: readonly PeerAddress[]): void {
@@ -225,7 +210,7 @@ export class WebSocketTransport implements Transport {
 
   sendUrgent(to: number, payload: Uint8Array): void {
     this.#peerToSend(to, 'consensus')?.consensus.sendUrgent(payload);
-    this.#sweepEarly();
+    this.#sweeper.hurry();
   }
 
   peers(): readonly PeerStatus[] {
@@ -242,9 +227,9 @@ export class WebSocketTransport implements Transport {
   }
 
   async #close(): Promise<void> {
-    this.#handlers = undefined;
+    this.#reporter.handlers = undefined;
     this.#questions?.close();
-    this.#sweepTimer?.cancel();
+    this.#sweeper.stop();
     this.#port.refuse();
     const links = [...this.#peers.values()].flatMap((peer) => peer.links);
     for (const link of links) link.stop();
@@ -272,7 +257,7 @@ export class WebSocketTransport implements Transport {
   #peerToSend(to: number, channel: Channel): Peer | undefined {
     if (this.#closed()) return undefined;
     const peer = this.#peers.get(to);
-    if (!peer) this.#count('dropped', { channel, why: 'unknown-node' });
+    if (!peer) this.#reporter.count('dropped', { channel, why: 'unknown-node' });
     return peer;
   }
 
@@ -294,8 +279,8 @@ export class WebSocketTransport implements Transport {
       clock,
       random,
       observer: this.#observer,
-      refuses: (hello) => this.#handlers?.refuses?.(hello, hello.commits),
-      hasOtherDisk: (hello) => this.#handlers?.hasOtherDisk?.(hello) ?? false,
+      refuses: (hello) => this.#reporter.handlers?.refuses?.(hello, hello.commits),
+      hasOtherDisk: (hello) => this.#reporter.handlers?.hasOtherDisk?.(hello) ?? false,
     });
     this.#peers.set(nodeId, peer);
     peer.start();
@@ -303,12 +288,12 @@ export class WebSocketTransport implements Transport {
 
   // Connections
 
-  /** For a caller, who must not be able to make this node throw. */
+  /** The keys for an incoming connection. It never throws, since any stranger can connect. */
   #keys(): readonly Psk[] {
     try {
       return this.#credentials.keys();
     } catch (error) {
-      this.#complain((error as Error).message, {});
+      this.#reporter.complain((error as Error).message, {});
       return [];
     }
   }
@@ -398,7 +383,7 @@ export class WebSocketTransport implements Transport {
         else {
           // With discovery, a new node may have the address of one that has left. The dialler knows if that is trouble.
           const isReused = closed.name === 'wrongNode' && this.#questions !== undefined;
-          this.#handshakeFailed(gone, closed, isReused || this.#newcomers.has(socket));
+          this.#reporter.handshakeFailed(gone, closed, isReused || this.#newcomers.has(socket));
         }
       },
     });
@@ -413,7 +398,7 @@ export class WebSocketTransport implements Transport {
    */
   #endSlowest(): void {
     const [slowest] = this.#handshaking;
-    this.#count('turned_away', { why: 'too-many' });
+    this.#reporter.count('turned_away', { why: 'too-many' });
     slowest?.close('handshakeTimeout', 'too many handshakes are in progress');
     slowest?.terminate();
   }
@@ -427,15 +412,15 @@ export class WebSocketTransport implements Transport {
     const owner: ConnectionOwner = {
       ...ends,
       onPayload: ({ peer, channel }, payload) => {
-        this.#tell((handlers) => handlers.onMessage(peer, payload, channel));
+        this.#reporter.tell((handlers) => handlers.onMessage(peer, payload, channel));
       },
       onFault: ({ remoteAddress: from }, fault) => {
-        this.#count('bad_frames', { fault });
-        this.#complain('bad frame', { fault, from });
+        this.#reporter.count('bad_frames', { fault });
+        this.#reporter.complain('bad frame', { fault, from });
       },
       onUnknownType: (type) => {
-        this.#count('unknown_frames', {});
-        this.#complain('a frame of an unknown type was ignored', { type });
+        this.#reporter.count('unknown_frames', {});
+        this.#reporter.complain('a frame of an unknown type was ignored', { type });
       },
     };
     this.#open.add(ws);
@@ -466,7 +451,7 @@ export class WebSocketTransport implements Transport {
       own,
       ...(dialled && { target: { to: dialled.link.peerId, channel: dialled.link.channel } }),
       introduce: (to) => this.#introduce(to),
-      greet: (to) => this.#handlers?.greet?.(to),
+      greet: (to) => this.#reporter.handlers?.greet?.(to),
       ...proving,
       messageBytesMax: this.#tuning.handshakeBytesMax,
       judge: (peer) =>
@@ -496,7 +481,7 @@ export class WebSocketTransport implements Transport {
     if (refusal && peer.greeting !== undefined && this.#isNamed(peer.nodeId, certificate))
       this.#newcomers.add(socket);
     if (refusal) return refusal;
-    this.#tell((handlers) => handlers.onAuthenticated?.(peer, peer.introduction));
+    this.#reporter.tell((handlers) => handlers.onAuthenticated?.(peer, peer.introduction));
     const known = this.#peers.get(peer.nodeId);
     return known ? known.admit(peer, peer.role === 'acceptor', replaces, verdict.rank) : this.#unknown(peer);
   }
@@ -507,13 +492,13 @@ export class WebSocketTransport implements Transport {
     const [hasDialled, isNamed] = [role === 'acceptor', this.#isNamed(nodeId, socket)];
     const meeting = { peer, commits, greeting, introduction, hasDialled, isNamed, isRefused };
     let verdict: Verdict | undefined;
-    this.#tell((handlers) => (verdict = handlers.meets?.(meeting) ?? { rank: 0 }));
-    if (verdict !== undefined || this.#handlers === undefined) return verdict ?? { rank: 0 };
+    this.#reporter.tell((handlers) => (verdict = handlers.meets?.(meeting) ?? { rank: 0 }));
+    if (verdict !== undefined || this.#reporter.handlers === undefined) return verdict ?? { rank: 0 };
     return { kind: 'other', reason: `node ${this.#self!.nodeId} has failed to judge this node` };
   }
 
   #judgeDialled(peer: Hello, { link, address, present }: Dialled): Refusal | undefined {
-    // The last moment to keep a connection that has come back to life: the proof makes the peer replace it.
+    // The last moment to keep a connection that is no longer silent: the proof makes the peer replace it.
     const isBack = present && present === link.active && !link.silent;
     if (isBack && !this.#renewals.isOutdated(present, this.#credentials.tls)) return duplicate;
     return this.#peers.get(link.peerId)?.judgeDialled(peer, address);
@@ -544,7 +529,7 @@ export class WebSocketTransport implements Transport {
 
   #whyNotAdmitted(peer: Hello, socket: Certified): Refusal | undefined {
     const isPeer = this.#peers.has(peer.nodeId);
-    if (!(this.#handlers?.admits?.(peer, peer.introduction) ?? isPeer)) return this.#unknown(peer);
+    if (!(this.#reporter.handlers?.admits?.(peer, peer.introduction) ?? isPeer)) return this.#unknown(peer);
     if (this.#isNamed(peer.nodeId, socket)) return undefined;
     // The address that a node claims for itself proves nothing: the authority may have certified any host.
     const reason = `node ${peer.nodeId} is unknown to node ${this.#self!.nodeId}, and its certificate has only hosts: add it to that node's \`nodes\``;
@@ -552,7 +537,7 @@ export class WebSocketTransport implements Transport {
   }
 
   #introduce(nodeId: number): Hello['introduction'] {
-    const introduction = this.#handlers?.introduce?.(nodeId);
+    const introduction = this.#reporter.handlers?.introduce?.(nodeId);
     const peer = this.#peers.get(nodeId);
     if (peer) peer.isIntroduced = introduction !== undefined;
     return introduction;
@@ -569,150 +554,5 @@ export class WebSocketTransport implements Transport {
       this.#options.whyUnknown?.(peer) ??
       `node ${peer.nodeId} is not among the peers of node ${this.#self!.nodeId}. If it is new, run \`gaios member add\`. Otherwise check the option \`nodes\``;
     return { code: 'unknownNode', reason };
-  }
-
-  /** Schedules a sweep, which pings connections, and replaces or closes silent ones. One timer serves all. */
-  #sweepLater(): void {
-    this.#sweptMs = this.#ports.clock.monotonicMs();
-    this.#sweepTimer = this.#ports.clock.setTimer(this.#sweepEveryMs, () => this.#sweep());
-  }
-
-  get #sweepEveryMs(): number {
-    return Math.min(this.#tuning.pingIntervalMs, this.#tuning.redialAfterMs / sweepsPerRedial);
-  }
-
-  /** Moves a sweep that is nearly due into this turn of the event loop, so that an idle process need not wake for it. */
-  #sweepEarly(): void {
-    const { clock } = this.#ports;
-    const isNearlyDue = clock.monotonicMs() - this.#sweptMs >= earlySweepShare * this.#sweepEveryMs;
-    if (this.#sweepTimer === undefined || !isNearlyDue) return;
-    this.#sweepTimer.cancel();
-    this.#sweepTimer = undefined;
-    // A sweep calls the node's handlers, which must not run within a send.
-    clock.defer(() => this.#sweep());
-  }
-
-  #sweep(): void {
-    this.#sweepTimer = undefined;
-    if (this.#closing !== undefined) return;
-    const nowMs = this.#ports.clock.monotonicMs();
-    // If this process was suspended, what the peers sent is waiting in sockets that were not read yet.
-    const late = nowMs - this.#sweptMs > this.#tuning.pingIntervalMs * 2;
-    const pings = nowMs - this.#pingedMs >= this.#tuning.pingIntervalMs;
-    if (pings) this.#pingedMs = nowMs;
-    const { tls } = this.#credentials;
-    const admitsPlain = this.#credentials.admitsPlain();
-    for (const peer of this.#peers.values()) {
-      for (const { active } of peer.links) {
-        if (!active) continue;
-        if (!admitsPlain && !active.isEncrypted) active.close(plainTextEnded.code, plainTextEnded.reason);
-        if (late) active.forgiveSilence(nowMs);
-        if (nowMs - active.heard(nowMs) > this.#tuning.silenceMaxMs) this.#endSilent(active);
-        else if (pings) active.ping();
-      }
-      peer.redialIfSilent(nowMs);
-      if (pings) this.#redialIfIntroduced(peer);
-      if (tls) for (const link of peer.links) this.#renewals.sweep(link, tls, nowMs);
-    }
-    this.#sweepLater();
-  }
-
-  #endSilent(connection: Connection): void {
-    connection.close('silent', `nothing was received for ${this.#tuning.silenceMaxMs} ms`);
-    // A silent peer would not answer the close frame either.
-    connection.terminate();
-  }
-
-  // Events of links
-
-  #observe(): LinkObserver {
-    return {
-      onLinkUp: (link, connection) => {
-        this.#log('info', 'link up', {
-          nodeId: link.peerId,
-          channel: link.channel,
-          boot: connection.peer.boot,
-        });
-        if (link.channel === 'consensus') this.#tell((handlers) => handlers.onPeerUp(connection.peer));
-      },
-      onLinkDown: (link, reason, name) => {
-        if (this.#closed()) return;
-        this.#count('closed', { channel: link.channel });
-        const isDeliberate = name === 'forgotten';
-        const isRoutine = isDeliberate || this.#handlers?.isRoutine?.(link.peerId) === true;
-        this.#log(isRoutine ? 'info' : 'warn', 'link down', {
-          nodeId: link.peerId,
-          channel: link.channel,
-          reason,
-        });
-        if (link.channel === 'consensus')
-          this.#tell((handlers) => handlers.onPeerDown(link.peerId, reason, isDeliberate));
-      },
-      onDropped: (link, count, why) => this.#count('dropped', { channel: link.channel, why }, count),
-      onDialFailed: (link, reason, refused, closed) => {
-        if (link.usesFallback)
-          this.#complain(
-            `cannot open a second connection to node ${link.peerId}, so large messages share the first`,
-            { nodeId: link.peerId, reason },
-          );
-        if (!refused) return;
-        // If there was no handshake, this side did not accept the peer's certificate or address.
-        const bySelf = closed?.byPeer !== true;
-        this.#count('refused', { by: bySelf ? 'self' : 'peer' });
-        // A peer that is connected does not refuse this node, whatever happened to another dial. Nor does a peer whose
-        // address another node has by now.
-        const byOther = link.active !== undefined || closed?.name === 'wrongNode';
-        if (link.channel === 'consensus' && !bySelf && !byOther)
-          this.#tell((handlers) => handlers.onPeerRefused?.(link.peerId, reason, kindOf(closed?.name)));
-        const mayBeRoutine = !bySelf && (closed.name === 'wrongNode' || closed.name === 'unknownNode');
-        const isRoutine = mayBeRoutine && this.#handlers?.isRoutine?.(link.peerId, kindOf(closed.name));
-        this.#complain(
-          `cannot connect to node ${link.peerId}: ${reason}`,
-          { nodeId: link.peerId },
-          isRoutine ? 'info' : 'warn',
-        );
-      },
-      dial: (link) => this.#dial(link),
-    };
-  }
-
-  /** An incoming connection ended before it was authenticated. Its claimed identity is not trusted. */
-  #handshakeFailed(connection: Connection, closed: Closed, isRoutine = false): void {
-    if (closed.name === 'duplicate' || closed.name === 'goingAway') return;
-    // Hanging up is normal: one of two nodes that dial each other at once does, and so do port checks.
-    const hungUp = closed.byPeer && !closed.refused && closed.name === 'other';
-    this.#count(closed.refused ? 'refused' : 'failed_handshakes', { by: closed.byPeer ? 'peer' : 'self' });
-    const facts = { from: connection.remoteAddress, reason: closed.reason };
-    const message = closed.refused ? 'connection refused' : 'handshake failed';
-    this.#complain(message, facts, hungUp || isRoutine ? 'info' : 'warn');
-  }
-
-  /** An error thrown by a handler must affect neither the connection nor the process. */
-  #tell(call: (handlers: TransportHandlers) => void): void {
-    if (!this.#handlers) return;
-    try {
-      call(this.#handlers);
-    } catch (error) {
-      this.#count('handler_errors', {});
-      this.#log('error', 'a handler of the transport threw', { error });
-    }
-  }
-
-  #count(what: string, labels: Record<string, string>, by = 1): void {
-    this.#ports.metrics?.count(`gaios_transport_${what}_total`, by, labels);
-  }
-
-  #log(level: 'error' | 'warn' | 'info', message: string, facts: Record<string, unknown>): void {
-    this.#ports.logger?.log(level, message, facts);
-  }
-
-  #complain(message: string, facts: Record<string, unknown>, level: 'warn' | 'info' = 'warn'): void {
-    const nowMs = this.#ports.clock.monotonicMs();
-    const key = `${level} ${message}`;
-    if (nowMs - (this.#complainedMs.get(key) ?? -Infinity) < complaintEveryMs) return;
-    // There are few different messages by design. The limit holds even if a peer controls the wording.
-    if (this.#complainedMs.size >= 256) this.#complainedMs.clear();
-    this.#complainedMs.set(key, nowMs);
-    this.#log(level, message, facts);
   }
 }

@@ -210,8 +210,8 @@ export const checkpointBugs = {
     change: [
       {
         file: checkpoint('store/writer'),
-        find: '      await file.sync();\n      this.#written.push',
-        replace: '      this.#written.push',
+        find: '      await file.sync();\n      const added',
+        replace: '      const added',
       },
     ],
     detectors: [shipping],

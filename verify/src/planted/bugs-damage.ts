@@ -23,7 +23,7 @@ export const damageBugs = {
     'a node deletes the checkpoints of a log that it has lost',
     probe('lostLog'),
     {
-      file: checkpoint('store/store'),
+      file: checkpoint('store/folder-moves'),
       find: 'if (to === goneOf(from)) await',
       replace: 'if (to === goneOf(from) || parentOf(to) !== parentOf(from)) await',
     },

@@ -80,7 +80,7 @@ export const executionBugs = {
     },
   ),
   'read-not-copied': bug('state', 'the result of a read is a part of the state', probe('copiedResults'), {
-    file: engine('execution/queries'),
+    file: engine('execution/queries/queries'),
     find: 'resultForCaller(machine, result)',
     replace: 'result',
   }),

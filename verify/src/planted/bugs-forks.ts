@@ -78,7 +78,7 @@ export const forkBugs = {
   'reload-hides-code': bug(
     'a replica with other code reloads',
     [
-      engine('audits/forks'),
+      engine('audits/fork-causes'),
       "=> code[smId] !== machine.code)) return 'code';",
       "=> code[smId] === '')) return 'code';",
     ],

@@ -35,7 +35,7 @@ export const machineBugs = {
     does: 'a replica rejects a command that others may know',
     change: [
       {
-        file: machine('replay/rules'),
+        file: machine('replica/replay/rules'),
         find: "    const member = this.#definition.member('command', entry.name);",
         replace:
           "    if (!this.#definition.members.has(entry.name)) return statusReply('undecodable');\n    const member = this.#definition.member('command', entry.name);",
@@ -216,7 +216,7 @@ export const machineBugs = {
     does: 'a snapshot of a newer version of the class is not refused',
     change: [
       {
-        file: machine('replay/migration'),
+        file: machine('memory/replay/migration'),
         find: 'if (version > own) {',
         replace: 'if (version > own + 1) {',
       },
@@ -240,7 +240,7 @@ export const machineBugs = {
     does: 'a timer fires shortly before its time',
     change: [
       {
-        file: machine('replay/rules'),
+        file: machine('replica/replay/rules'),
         find: 'timer.dueMs > header.nowMs || timer.order',
         replace: 'timer.dueMs > header.nowMs + 50 || timer.order',
       },
@@ -260,7 +260,7 @@ export const machineBugs = {
     does: 'an operation also fires the timers that were set during it',
     change: [
       {
-        file: machine('replay/rules'),
+        file: machine('replica/replay/rules'),
         find: 'timer.order > setBefore',
         replace: 'timer.order > setBefore + 1',
       },
@@ -410,7 +410,7 @@ export const machineBugs = {
     does: 'timers fire while the outbox is full',
     change: [
       {
-        file: machine('replay/rules'),
+        file: machine('replica/replay/rules'),
         find: 'header.timers === 0 || isBacklogFull(header)',
         replace: 'header.timers === 0 && isBacklogFull(header)',
       },

@@ -316,7 +316,7 @@ export const releaseBugs = {
     'releases',
     'a replay that differs under a release counts as one of changed code',
     probe('otherRuntime'),
-    { file: engine('audits/forks'), find: "if (isReleased(finding)) return 'release';", replace: '' },
+    { file: engine('audits/fork-causes'), find: "if (isReleased(finding)) return 'release';", replace: '' },
   ),
 
   // W9

@@ -10,7 +10,7 @@ import { GaiosError, type Timer } from '@gaios/sm-base';
 import { limited, reasonOf, type LogHold, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { BackupStatus } from '../api/backup-types.ts';
-import { groupsText } from '../util/lists.ts';
+import { groupsText } from '@gaios/sm-base/internal';
 import { gapName, LogArchive, type Start } from './archive.ts';
 import { Coverage } from './coverage.ts';
 import type { EncryptionMark } from './encryption-mark.ts';

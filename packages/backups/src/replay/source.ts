@@ -1,7 +1,7 @@
 /** Where `gaios log replay` finds logs and checkpoints: in a data folder, a backup or an archive, or on running nodes. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { groupsText, ranges } from '../util/lists.ts';
+import { groupsText, ranges } from '@gaios/sm-base/internal';
 import { ReplayError } from '../util/replay-error.ts';
 import type { GroupLog } from './group-log.ts';
 

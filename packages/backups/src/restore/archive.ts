@@ -2,7 +2,7 @@
 
 import { reachOf, type FollowedLog, type ReaderOptions } from '../archive/reader.ts';
 import { LogFolder } from '../replay/log-folder.ts';
-import { groupsText } from '../util/lists.ts';
+import { groupsText } from '@gaios/sm-base/internal';
 import { timeText } from '../util/time-text.ts';
 import { afterBackup, withArchivedLogs } from './archived-logs.ts';
 import { pointIn, untilOf, type Limits } from './point-in-log.ts';

@@ -4,7 +4,8 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import type { ListedGroup } from '../backups/contents.ts';
 import { groupsNamedBy, type OldGroup } from '../backups/old-group.ts';
 import type { Found } from '../replay/find.ts';
-import { distinct, grouped, ranges } from '../util/lists.ts';
+import { distinct, grouped } from '../util/lists.ts';
+import { ranges } from '@gaios/sm-base/internal';
 
 /** `zero`: group 0 of the backup, if it can be read. */
 export const lacksOf = ({ checkpoints, contents }: Found, zero: OldGroup | undefined): ListedGroup[] => {

@@ -17,7 +17,7 @@ import { infoOf, openFound } from '../replay/open.ts';
 import { readGroup } from '../replay/read.ts';
 import { withReplay, type ReplayOptions } from '../replay/replay.ts';
 import { endOf } from '../replay/source.ts';
-import { ranges } from '../util/lists.ts';
+import { ranges } from '@gaios/sm-base/internal';
 import { ReplayError, usageError } from '../util/replay-error.ts';
 import { differenceHandler } from './differences.ts';
 import { isUpTo, pointIn, untilOf, type Limits } from './point-in-log.ts';

@@ -3,7 +3,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import { lacksKey } from '../adapters/age.ts';
 import { reachOf, type ArchiveReader, type FollowedLog } from '../archive/reader.ts';
-import { groupsText } from '../util/lists.ts';
+import { groupsText } from '@gaios/sm-base/internal';
 import { timeText } from '../util/time-text.ts';
 import { untilOf, type Limits } from './point-in-log.ts';
 import type { History, Start } from './start.ts';

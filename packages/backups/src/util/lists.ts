@@ -1,4 +1,4 @@
-/** Groups lists, and writes lists of numbers for people. */
+/** Groups the items of lists. */
 
 /** Like `Map.groupBy`, which Node.js 20 lacks. Keeps the order. */
 export const groupBy = <T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K, [T, ...T[]]> => {
@@ -19,35 +19,3 @@ export const grouped = <T>(items: readonly T[], keyOf: (item: T) => unknown): [T
 /** In ascending order, each once. */
 export const distinct = (numbers: Iterable<number>): number[] =>
   [...new Set(numbers)].toSorted((a, b) => a - b);
-
-/** Sorted numbers, with runs as ranges: `0-3,7`. */
-export const ranges = (numbers: readonly number[]): string => {
-  const parts: [from: number, to: number][] = [];
-  for (const each of numbers.toSorted((a, b) => a - b)) {
-    const last = parts.at(-1);
-    if (last !== undefined && each <= last[1] + 1) last[1] = each;
-    else parts.push([each, each]);
-  }
-  return parts.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`)).join(',');
-};
-
-const RANGES_LENGTH_MAX = 30;
-
-/** The ranges of these groups, cut if they are long: `0,2,4,... (500 groups)`. */
-export const shortRanges = (groupIdxs: readonly number[]): string => {
-  const text = ranges(groupIdxs);
-  if (text.length <= RANGES_LENGTH_MAX) return text;
-  return `${text.slice(0, text.lastIndexOf(',', RANGES_LENGTH_MAX / 2))},... (${groupIdxs.length} groups)`;
-};
-
-/** `1 group`, or `2 groups`. */
-export const counted = (count: number, noun: string, format: (count: number) => string = String): string =>
-  `${format(count)} ${noun}${count === 1 ? '' : 's'}`;
-
-/** `group 3`, or `groups 0-3,7`. */
-export const groupsText = (groupIdxs: readonly number[]): string =>
-  `${groupIdxs.length === 1 ? 'group' : 'groups'} ${ranges(groupIdxs)}`;
-
-/** `node 3`, or `nodes 1-2`. */
-export const nodesText = (nodeIds: readonly number[]): string =>
-  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${ranges(nodeIds)}`;

@@ -1,8 +1,8 @@
-/** The file in which a node records that its replica of a group differs from others, until that is mended. */
+/** The file and the empty folder by which a node records that its replica of a group differs from others, until that is mended. */
 
 import { parseJson, type FileSystem } from '@gaios/sm-base';
 import { makeDurableFolder, readFile, writeFile } from '../base/file-io.ts';
-import { join } from '../base/names.ts';
+import { DIFFERS, join } from '../base/names.ts';
 
 export const FORK_NOTE = 'forks.json';
 const BYTES_MAX = 1024 * 1024;
@@ -38,5 +38,17 @@ export const writeForkNote = async (
     await writeFile(files, next, new TextEncoder().encode(JSON.stringify(note)));
     await files.rename(next, path);
   }
+  await files.syncFolder(folder);
+};
+
+/** Replaces the empty folder whose name has the instance up to which the state differs. 0: no such folder. */
+export const writeDiffersAt = async (
+  files: FileSystem,
+  folder: string,
+  { before, instanceId }: { readonly before: number; readonly instanceId: number },
+): Promise<void> => {
+  if (instanceId > 0) await makeDurableFolder(files, join(folder, `${DIFFERS}${instanceId}`));
+  if (before === 0) return;
+  await files.remove(join(folder, `${DIFFERS}${before}`));
   await files.syncFolder(folder);
 };

@@ -4,7 +4,8 @@
  */
 
 import type { Manifest } from './manifest.ts';
-import { internalsOf, pinFor, type CheckpointStore, type StoredCheckpoint } from './store.ts';
+import { internalsOf, pinFor, type CheckpointStore } from './store.ts';
+import type { StoredCheckpoint } from './stored.ts';
 
 interface SetAsideParts {
   readonly store: CheckpointStore;

@@ -18,14 +18,9 @@
  */
 
 import { GaiosError, InvariantViolation, type FileSystem, type OpenFile } from '@gaios/sm-base';
-import { FRAMEWORK_BYTES_MAX, MANIFEST_BYTES_MAX } from '../base/limits.ts';
-import { checkIsFile, hashFile, makeDurableFolder, readFile, withFile } from '../base/file-io.ts';
-import {
-  unsealManifest,
-  type IdentifiedManifest,
-  type ManifestCodec,
-  type ManifestFile,
-} from './manifest.ts';
+import { FRAMEWORK_BYTES_MAX } from '../base/limits.ts';
+import { makeDurableFolder, readFile } from '../base/file-io.ts';
+import type { IdentifiedManifest, ManifestCodec, ManifestFile } from './manifest.ts';
 import {
   DAMAGED,
   DIFFERS,
@@ -37,19 +32,15 @@ import {
   join,
   machineFolder,
   MAKING,
-  MANIFEST_NAME,
   parentOf,
   RECEIVING,
 } from '../base/names.ts';
-import { FORK_NOTE, readForkNote, writeForkNote, type ForkNote } from './fork-note.ts';
+import { FORK_NOTE, readForkNote, writeDiffersAt, writeForkNote, type ForkNote } from './fork-note.ts';
 import { mayDelete, type Proof } from '../retention/gate.ts';
 import { Holds, type Cause, type Hold } from '../retention/holds.ts';
-
-/** A complete checkpoint of this node. */
-export interface StoredCheckpoint extends IdentifiedManifest {
-  readonly groupIdx: number;
-  readonly folder: string;
-}
+import { FolderMoves, goneOf, nameOf } from './folder-moves.ts';
+import { checkHash, checkSize, isOfDisk, readManifest, type StoredCheckpoint } from './stored.ts';
+import { UnlistedCheckpoints } from './unlisted.ts';
 
 export interface StorePorts {
   readonly files: FileSystem;
@@ -87,15 +78,6 @@ interface Group {
   partialAt?: number | undefined;
   /** The last removal of the side folder of a transfer. Never rejects. */
   clearing?: Promise<void>;
-}
-
-/** A checkpoint that exists only for a backup. */
-interface Unlisted {
-  readonly holds: Holds;
-  /** Where its files are now. */
-  readonly folder: string;
-  /** The folder that is removed with it. */
-  readonly root: string;
 }
 
 /** An empty folder outside the store, for one temporary checkpoint. */
@@ -140,9 +122,6 @@ interface StoreInternals {
 export let internalsOf: (store: CheckpointStore) => StoreInternals;
 
 export class CheckpointStore {
-  readonly #setAside = new Set<string>();
-  /** The folders that were taken out of use and still have their names, each with its next path. A move may have failed. */
-  readonly #moves = new Map<string, string>();
   readonly #bytesRead = new WeakMap<StoredCheckpoint, number>();
   readonly files: FileSystem;
   readonly codec: ManifestCodec;
@@ -151,42 +130,33 @@ export class CheckpointStore {
   /** How many checkpoints of each group stay. */
   readonly keep: number;
   readonly #groups = new Map<number, Group>();
-  /**
-   * The checkpoints that stay only until a backup has read them, each with the holds of its group. An orphan has outlived its
-   * group. A temporary checkpoint lies on another volume, because it did not fit here. Both can be pinned, but are in no
-   * list, so nothing is deleted in their favour, and no peer gets them.
-   */
-  readonly #unlisted = new Map<StoredCheckpoint, Unlisted>();
-  /** The folders of unlisted checkpoints that have yet to be removed. */
-  readonly #unwanted = new Set<string>();
-  /** Removals and changes of `differsAt` run one after another, since two of them could affect the same folder. */
-  #removing: Promise<void> = Promise.resolve();
+  readonly #moves: FolderMoves;
+  readonly #unlisted: UnlistedCheckpoints;
   /**
    * Makes adoptions run one after another: the checkpoint that was made and the one that was received may have the same
    * id.
    */
   #adopting: Promise<unknown> = Promise.resolve();
-  #onFailedRemoval = (): void => {};
 
   static {
     internalsOf = (store) => ({
-      holds: (groupIdx, id) => store.#findUnlisted(groupIdx, id)?.[1].holds ?? store.#group(groupIdx).holds,
+      holds: (groupIdx, id) => store.#unlisted.find(groupIdx, id)?.[1].holds ?? store.#group(groupIdx).holds,
       taken: () => [
         ...[...store.#groups].flatMap(([groupIdx, { holds }]) => takenIn(groupIdx, holds)),
-        ...[...store.#unlisted].flatMap(([{ groupIdx }, { holds }]) => takenIn(groupIdx, holds)),
+        ...[...store.#unlisted.all].flatMap(([{ groupIdx }, { holds }]) => takenIn(groupIdx, holds)),
       ],
-      folderOf: (checkpoint) => store.#folderOf(checkpoint),
+      folderOf: (checkpoint) => store.#unlisted.folderOf(checkpoint),
       makeTemporary: (folder, make) => store.#makeTemporary(folder, make),
       all: (groupIdx) => [...store.list(groupIdx), ...store.#temporary(groupIdx)],
-      removeUnlisted: () => store.#removeUnlisted(() => true),
+      removeUnlisted: () => store.#unlisted.remove(() => true),
       groups: () => [...store.#groups.keys()],
       moveAside: (groupIdx, folder, suffix) =>
         store.#move(groupIdx, folder, join(store.#root, FOREIGN + suffix, String(groupIdx), nameOf(folder))),
       partialAt: (groupIdx) => store.#groups.get(groupIdx)?.partialAt,
       removePartial: (groupIdx) => store.#removePartial(groupIdx),
-      finishMoves: (groupIdx) => store.#afterRemovals(() => store.#finishMoves(groupIdx)),
-      onFailedRemoval: (listener) => void (store.#onFailedRemoval = listener),
-      setAside: store.#setAside,
+      finishMoves: (groupIdx) => store.#moves.inTurn(() => store.#finishMoves(groupIdx)),
+      onFailedRemoval: (listener) => void (store.#moves.onFailure = listener),
+      setAside: store.#moves.setAside,
     });
   }
 
@@ -195,6 +165,8 @@ export class CheckpointStore {
     this.files = ports.files;
     this.codec = ports.codec;
     this.#root = options.root;
+    this.#moves = new FolderMoves(ports.files);
+    this.#unlisted = new UnlistedCheckpoints(ports.files, this.#moves);
     this.keep = options.keep ?? KEEP_DEFAULT;
     if (!Number.isSafeInteger(this.keep) || this.keep < 1) {
       throw new GaiosError('INVALID_OPTIONS', `keep must be a positive integer, not ${this.keep}`);
@@ -210,7 +182,7 @@ export class CheckpointStore {
     for (const name of await ports.files.list(options.root)) {
       if (/^\d{1,5}$/.test(name)) await store.#scan(Number(name));
       else if (name.startsWith(GONE)) await ports.files.remove(join(options.root, name));
-      else if (isForeignFolder(name)) store.#setAside.add(join(options.root, name));
+      else if (isForeignFolder(name)) store.#moves.setAside.add(join(options.root, name));
     }
     return store;
   }
@@ -239,7 +211,7 @@ export class CheckpointStore {
 
   /** Holds a checkpoint. @throws GaiosError CHECKPOINT_NOT_FOUND */
   pin(groupIdx: number, id: string): Pin {
-    const checkpoint = this.get(groupIdx, id) ?? this.#findUnlisted(groupIdx, id)?.[0];
+    const checkpoint = this.get(groupIdx, id) ?? this.#unlisted.find(groupIdx, id)?.[0];
     if (checkpoint === undefined) {
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     }
@@ -257,14 +229,8 @@ export class CheckpointStore {
     };
     for (const file of checkpoint.manifest.files) {
       if (smIds !== undefined && !smIds.includes(file.smId)) continue;
-      await this.#checkSize(checkpoint, file);
-      const sha256 = await withFile(this.open(checkpoint, file), (open) =>
-        hashFile(open, file.size, onPiece),
-      );
-      if (sha256 !== file.sha256) {
-        const facts = { id: checkpoint.id, smId: file.smId, path: file.path };
-        throw new GaiosError('CHECKPOINT_DAMAGED', `${file.path} does not match its hash`, { facts });
-      }
+      await checkSize(this.files, checkpoint, file);
+      await checkHash(this.open(checkpoint, file), checkpoint, file, onPiece);
     }
   }
 
@@ -289,7 +255,7 @@ export class CheckpointStore {
   /** Takes a damaged checkpoint out of use, even if it is pinned. Its files stay until `removeDamaged`. */
   setAside(groupIdx: number, id: string): Promise<void> {
     const checkpoint = this.get(groupIdx, id);
-    if (checkpoint === undefined) return this.#removing;
+    if (checkpoint === undefined) return this.#moves.settled;
     this.#group(groupIdx).damaged.add(this.#damagedFolder(groupIdx, id));
     return this.#move(groupIdx, checkpoint.folder, this.#damagedFolder(groupIdx, id));
   }
@@ -307,7 +273,7 @@ export class CheckpointStore {
       const id = nameOf(folder).slice(DAMAGED.length);
       const data = { kind: 'damaged checkpoint', id, instanceId: Number.parseInt(id) } as const;
       if (!mayDelete(data, successor(sound, true))) continue;
-      await this.#afterRemovals(async () => {
+      await this.#moves.inTurn(async () => {
         await this.#finishMoves(groupIdx);
         await this.files.remove(folder);
         await this.files.syncFolder(parentOf(folder));
@@ -332,8 +298,8 @@ export class CheckpointStore {
   open(checkpoint: StoredCheckpoint, file: ManifestFile): Promise<OpenFile> {
     const openIn = (folder: string): Promise<OpenFile> =>
       this.files.open(this.pathOf({ folder }, file), 'read');
-    return this.#unlisted.has(checkpoint)
-      ? this.#folderOf(checkpoint).then(openIn)
+    return this.#unlisted.all.has(checkpoint)
+      ? this.#unlisted.folderOf(checkpoint).then(openIn)
       : openIn(checkpoint.folder);
   }
 
@@ -351,7 +317,7 @@ export class CheckpointStore {
 
   /** Makes the folder of a group before its first checkpoint, so that an export sees that the group exists. */
   addGroup(groupIdx: number): Promise<void> {
-    return this.#afterRemovals(() => makeDurableFolder(this.files, this.groupFolder(groupIdx)));
+    return this.#moves.inTurn(() => makeDurableFolder(this.files, this.groupFolder(groupIdx)));
   }
 
   groupFolder(groupIdx: number): string {
@@ -381,7 +347,7 @@ export class CheckpointStore {
     }
     const folder = join(this.groupFolder(groupIdx), id);
     // A checkpoint with this id may be being removed, or its removal may have failed.
-    await this.#afterRemovals(() => this.#finishMove(folder));
+    await this.#moves.inTurn(() => this.#moves.finish(folder));
     try {
       await this.files.rename(side, folder);
       await this.files.syncFolder(this.groupFolder(groupIdx));
@@ -423,7 +389,7 @@ export class CheckpointStore {
     const older = checkpoints.filter(
       (each) => each.id !== id && each.manifest.instanceId <= manifest.instanceId,
     );
-    // This one may be gone: in favour of later ones, or because it was damaged.
+    // The given checkpoint may be gone: in favour of later ones, or because it was damaged.
     if (older.length === checkpoints.length)
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     // This comes first, since a transfer may begin while the rest is being removed.
@@ -434,10 +400,10 @@ export class CheckpointStore {
       (each) => each.manifest.instanceId <= manifest.instanceId,
     );
     const free = this.#deletable(replaced, checkpoint, 'purge');
-    await this.#removeUnlisted(
+    await this.#unlisted.remove(
       (each, holds) => free.includes(each) || holds !== this.#groups.get(each.groupIdx)?.holds,
     );
-    await this.#afterRemovals(() => this.#finishMoves(groupIdx));
+    await this.#moves.inTurn(() => this.#finishMoves(groupIdx));
     return areGone && free.length === replaced.length;
   }
 
@@ -447,7 +413,7 @@ export class CheckpointStore {
     group.partialAt = undefined;
     group.clearing = clearing.catch(() => {
       group.partialAt = 0;
-      this.#onFailedRemoval();
+      this.#moves.onFailure();
     });
     return clearing;
   }
@@ -460,7 +426,7 @@ export class CheckpointStore {
   /** Removes a checkpoint, even if it is held. It does not ask the gate. */
   remove(groupIdx: number, id: string): Promise<void> {
     const folder = this.get(groupIdx, id)?.folder;
-    return folder === undefined ? this.#removing : this.#move(groupIdx, folder, goneOf(folder));
+    return folder === undefined ? this.#moves.settled : this.#move(groupIdx, folder, goneOf(folder));
   }
 
   /**
@@ -474,15 +440,12 @@ export class CheckpointStore {
   /** Resolves when the change is durable. */
   setDiffersAt(groupIdx: number, instanceId: number): Promise<void> {
     const before = this.differsAt(groupIdx);
-    if (before === instanceId) return this.#removing;
+    if (before === instanceId) return this.#moves.settled;
     this.#group(groupIdx).differsAt = instanceId;
     this.#dropTemporary(groupIdx);
-    const folder = this.groupFolder(groupIdx);
-    return this.#afterRemovals(async () => {
-      if (instanceId > 0) await makeDurableFolder(this.files, join(folder, `${DIFFERS}${instanceId}`));
-      if (before > 0) await this.files.remove(join(folder, `${DIFFERS}${before}`));
-      if (before > 0) await this.files.syncFolder(folder);
-    });
+    return this.#moves.inTurn(() =>
+      writeDiffersAt(this.files, this.groupFolder(groupIdx), { before, instanceId }),
+    );
   }
 
   forkNote(groupIdx: number): ForkNote | undefined {
@@ -491,9 +454,9 @@ export class CheckpointStore {
 
   /** Resolves when the change is durable. */
   setForkNote(groupIdx: number, note: ForkNote | undefined): Promise<void> {
-    if (JSON.stringify(note) === JSON.stringify(this.forkNote(groupIdx))) return this.#removing;
+    if (JSON.stringify(note) === JSON.stringify(this.forkNote(groupIdx))) return this.#moves.settled;
     this.#group(groupIdx).forkNote = note;
-    return this.#afterRemovals(() => writeForkNote(this.files, this.groupFolder(groupIdx), note));
+    return this.#moves.inTurn(() => writeForkNote(this.files, this.groupFolder(groupIdx), note));
   }
 
   /**
@@ -505,13 +468,11 @@ export class CheckpointStore {
     this.#groups.delete(groupIdx);
     await this.#adopting;
     this.#groups.delete(groupIdx);
-    await this.#afterRemovals(async () => {
+    await this.#moves.inTurn(async () => {
       const folder = this.groupFolder(groupIdx);
       // A crash may leave any part of a folder that is being removed, so the checkpoints lose their names first.
-      for (const id of (await this.files.list(folder)).filter(isCheckpointId)) {
-        const from = join(folder, id);
-        if (!this.#moves.has(from)) this.#moves.set(from, goneOf(from));
-      }
+      for (const id of (await this.files.list(folder)).filter(isCheckpointId))
+        this.#moves.planRemoval(join(folder, id));
       await this.#finishMoves(groupIdx);
       await this.files.remove(folder);
       await this.files.syncFolder(this.#root);
@@ -523,12 +484,9 @@ export class CheckpointStore {
     if (group === undefined) return;
     if (group.differsAt > 0) return this.#dropTemporary(groupIdx);
     for (const checkpoint of group.checkpoints) {
-      const { id, folder } = checkpoint;
+      const { id } = checkpoint;
       if (!group.holds.taken.some((hold) => hold.holder === 'backup' && hold.checkpoint === id)) continue;
-      const moved = join(this.#root, `${GONE}${groupIdx}-${id}`);
-      this.#unlisted.set(checkpoint, { holds: group.holds, folder: moved, root: moved });
-      // If this fails, the checkpoint is removed with the group's folder.
-      this.#afterRemovals(() => this.files.rename(folder, moved)).catch(() => {});
+      this.#unlisted.keepOrphan(checkpoint, group.holds, join(this.#root, `${GONE}${groupIdx}-${id}`));
     }
   }
 
@@ -536,66 +494,23 @@ export class CheckpointStore {
     try {
       const checkpoint = await make(await CheckpointStore.open({ files, codec: this.codec }, { root }));
       const { holds } = this.#group(checkpoint.groupIdx);
-      this.#unlisted.set(checkpoint, { holds, folder: checkpoint.folder, root });
+      this.#unlisted.all.set(checkpoint, { holds, folder: checkpoint.folder, root });
       return pinFor(this, checkpoint, { holder: 'reader' });
     } catch (error) {
-      this.#unwanted.add(root);
-      await this.#removeUnwanted().catch(() => {});
+      await this.#unlisted.discard(root).catch(() => {});
       throw error;
     }
   }
 
   /** The temporary checkpoints of the group that has this index now. */
   #temporary(groupIdx: number): StoredCheckpoint[] {
-    const ofGroup = this.#groups.get(groupIdx)?.holds;
-    return [...this.#unlisted].flatMap(([checkpoint, { holds }]) => (holds === ofGroup ? checkpoint : []));
+    return this.#unlisted.heldIn(this.#groups.get(groupIdx)?.holds);
   }
 
   /** A temporary checkpoint is never set aside, so it goes when the replica's state turns out to differ, or is replaced. */
   #dropTemporary(groupIdx: number): void {
     const temporary = this.#temporary(groupIdx);
-    this.#removeUnlisted((each) => temporary.includes(each)).catch(() => {});
-  }
-
-  #findUnlisted(groupIdx: number, id: string | undefined): [StoredCheckpoint, Unlisted] | undefined {
-    if (id === undefined) return undefined;
-    return [...this.#unlisted].find(([each]) => each.groupIdx === groupIdx && each.id === id);
-  }
-
-  async #folderOf(checkpoint: StoredCheckpoint): Promise<string> {
-    const unlisted = this.#unlisted.get(checkpoint);
-    if (unlisted === undefined) return checkpoint.folder;
-    await this.#removing;
-    return unlisted.folder;
-  }
-
-  /** Takes those that are due out of use at once, and then removes them. */
-  #removeUnlisted(isDue: (checkpoint: StoredCheckpoint, holds: Holds) => boolean): Promise<void> {
-    for (const [checkpoint, { holds, root }] of this.#unlisted) {
-      if (!isDue(checkpoint, holds)) continue;
-      this.#unlisted.delete(checkpoint);
-      this.#unwanted.add(root);
-    }
-    return this.#removeUnwanted();
-  }
-
-  /** A folder whose removal fails stays in the set, so the next call tries again. */
-  async #removeUnwanted(): Promise<void> {
-    for (const folder of this.#unwanted) {
-      await this.#afterRemovals(async () => {
-        await this.files.remove(folder);
-        await this.files.syncFolder(parentOf(folder));
-      });
-      this.#unwanted.delete(folder);
-    }
-  }
-
-  #afterRemovals(act: () => Promise<void>): Promise<void> {
-    const done = this.#removing.then(act);
-    this.#removing = done.catch(() => {
-      if (this.#moves.size > 0) this.#onFailedRemoval();
-    });
-    return done;
+    this.#unlisted.remove((each) => temporary.includes(each)).catch(() => {});
   }
 
   #group(groupIdx: number): Group {
@@ -605,7 +520,7 @@ export class CheckpointStore {
       const holds = new Holds(({ checkpoint }) => {
         if (checkpoint === undefined) return;
         this.retain(groupIdx).catch(() => {});
-        this.#removeUnlisted(isUnheld).catch(() => {});
+        this.#unlisted.removeUnheld().catch(() => {});
       });
       group = { checkpoints: [], damaged: new Set(), differsAt: 0, holds };
       this.#groups.set(groupIdx, group);
@@ -619,12 +534,12 @@ export class CheckpointStore {
     group.checkpoints = [...group.checkpoints, stored].toSorted(order);
   }
 
-  /** Removes those that the gate lets go: from the list at once, and then from the disk. Resolves with false if one stays. */
+  /** Removes those of `old` that the gate lets go: from the list at once, and then from the disk. Resolves with false if one stays. */
   async #replace(old: readonly StoredCheckpoint[], by: StoredCheckpoint, cause: Cause): Promise<boolean> {
     const free = this.#deletable(old, by, cause);
     if (free.length >= this.list(by.groupIdx).length)
       throw new InvariantViolation('a group keeps one of its checkpoints', { groupIdx: by.groupIdx, cause });
-    await Promise.all([this.#removing, ...free.map(({ groupIdx, id }) => this.remove(groupIdx, id))]);
+    await Promise.all([this.#moves.settled, ...free.map(({ groupIdx, id }) => this.remove(groupIdx, id))]);
     return free.length === old.length;
   }
 
@@ -640,31 +555,11 @@ export class CheckpointStore {
     const group = this.#group(groupIdx);
     group.checkpoints = group.checkpoints.filter(({ folder }) => folder !== from);
     group.damaged.delete(from);
-    this.#moves.set(from, to);
-    return this.#afterRemovals(() => this.#finishMove(from));
+    return this.#moves.move(from, to);
   }
 
-  /** Call this before clearing up in a group's folder. An earlier move may have failed, for example on a full disk. */
-  async #finishMoves(groupIdx: number): Promise<void> {
-    for (const from of this.#moves.keys())
-      if (parentOf(from) === this.groupFolder(groupIdx)) await this.#finishMove(from);
-  }
-
-  async #finishMove(from: string): Promise<void> {
-    const to = this.#moves.get(from);
-    if (to === undefined) return;
-    if (parentOf(to) !== parentOf(from)) {
-      await makeDurableFolder(this.files, parentOf(to));
-      this.#setAside.add(parentOf(parentOf(to)));
-    }
-    if ((await this.files.stat(from)) !== undefined) {
-      // An earlier folder of this name is another copy of the same checkpoint.
-      await this.files.remove(to);
-      await this.files.rename(from, to);
-    }
-    for (const parent of new Set([to, from].map(parentOf))) await this.files.syncFolder(parent);
-    if (to === goneOf(from)) await this.files.remove(to);
-    this.#moves.delete(from);
+  #finishMoves(groupIdx: number): Promise<void> {
+    return this.#moves.finishAllIn(this.groupFolder(groupIdx));
   }
 
   async #scan(groupIdx: number): Promise<void> {
@@ -717,14 +612,7 @@ export class CheckpointStore {
 
   /** The quick part of `verify`: each file is there, and has its size. */
   async checkSizes(checkpoint: StoredCheckpoint): Promise<void> {
-    for (const file of checkpoint.manifest.files) await this.#checkSize(checkpoint, file);
-  }
-
-  async #checkSize({ id, folder }: StoredCheckpoint, { smId, path, size }: ManifestFile): Promise<void> {
-    const found = await checkIsFile(this.files, join(folder, machineFolder(smId)), path);
-    if (found === size) return;
-    const facts = { id, smId, path, size, found };
-    throw new GaiosError('CHECKPOINT_DAMAGED', `${path} has ${found} bytes instead of ${size}`, { facts });
+    for (const file of checkpoint.manifest.files) await checkSize(this.files, checkpoint, file);
   }
 }
 
@@ -750,30 +638,11 @@ export const withPin = async <T>(
   return use(pin.checkpoint).finally(() => pin.release());
 };
 
-export const readManifest = async (
-  { files, codec }: StorePorts,
-  folder: string,
-): Promise<IdentifiedManifest> => {
-  await checkIsFile(files, folder, MANIFEST_NAME);
-  return unsealManifest(codec, await readFile(files, join(folder, MANIFEST_NAME), MANIFEST_BYTES_MAX));
-};
-
 const takenIn = (groupIdx: number, holds: Holds): ReturnType<StoreInternals['taken']> =>
   holds.taken.map((hold) => ({ groupIdx, ...hold }));
-
-const isUnheld = ({ id }: StoredCheckpoint, holds: Holds): boolean =>
-  holds.taken.every(({ checkpoint }) => checkpoint !== id);
-
-const nameOf = (path: string): string => path.slice(parentOf(path).length + 1);
-
-const goneOf = (folder: string): string => join(parentOf(folder), `${GONE}${nameOf(folder)}`);
 
 const successor = ({ manifest: { instanceId } }: StoredCheckpoint, isChecked: boolean): Proof => ({
   kind: 'successor',
   instanceId,
   isChecked,
 });
-
-/** Whether the disk is full or has failed. Such an error does not mean that the checkpoint is damaged. */
-export const isOfDisk = (error: unknown): boolean =>
-  error instanceof GaiosError && (error.code === 'STORAGE_IO' || error.code === 'STORAGE_FULL');

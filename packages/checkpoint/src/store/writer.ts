@@ -19,7 +19,8 @@ import {
   MANIFEST_NAME,
   parentOf,
 } from '../base/names.ts';
-import { isOfDisk, readManifest, type CheckpointStore, type StoredCheckpoint } from './store.ts';
+import type { CheckpointStore } from './store.ts';
+import { isOfDisk, readManifest, type StoredCheckpoint } from './stored.ts';
 
 /** The contents of a manifest that are not derived from the files. */
 export interface CheckpointFacts {

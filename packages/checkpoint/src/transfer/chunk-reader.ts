@@ -12,7 +12,8 @@ import type { ManifestFile } from '../store/manifest.ts';
 import type { CheckpointMessageOf } from './messages.ts';
 import { ReadBuffers, type ReadBuffer } from './read-buffers.ts';
 import type { Position } from './staging.ts';
-import type { CheckpointStore, StoredCheckpoint } from '../store/store.ts';
+import type { CheckpointStore } from '../store/store.ts';
+import type { StoredCheckpoint } from '../store/stored.ts';
 
 export type ChunkBody = Pick<
   CheckpointMessageOf<'SendFile'>,

@@ -15,7 +15,8 @@ import type { CheckpointMessageOf } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Receiver, timesOf, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
 import { ReceivingFolder } from './staging.ts';
-import { internalsOf, pinFor, type Pin, type StoredCheckpoint } from '../store/store.ts';
+import { internalsOf, pinFor, type Pin } from '../store/store.ts';
+import type { StoredCheckpoint } from '../store/stored.ts';
 import { Alarm } from '../base/time.ts';
 
 export interface FetcherPorts extends ReceiverPorts {

@@ -13,7 +13,8 @@ import type { CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Sender, sendingOf, type SenderPorts } from './sender.ts';
 import type { Position } from './staging.ts';
-import { internalsOf, pinFor, type Pin, type StoredCheckpoint } from '../store/store.ts';
+import { internalsOf, pinFor, type Pin } from '../store/store.ts';
+import type { StoredCheckpoint } from '../store/stored.ts';
 
 /** The number of transfers in progress. Shared by all groups of a node. */
 export interface SharedLoad {

@@ -22,7 +22,8 @@ import { unsealManifest, type Manifest, type ManifestFile } from '../store/manif
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
 import { TRANSFER_DEFAULTS, type TransferEvent, type TransferOptions } from '../base/options.ts';
 import { ReceivingFolder } from './staging.ts';
-import type { CheckpointStore, Pin, StoredCheckpoint } from '../store/store.ts';
+import type { CheckpointStore, Pin } from '../store/store.ts';
+import type { StoredCheckpoint } from '../store/stored.ts';
 import { Alarm, type Time } from '../base/time.ts';
 
 type SendFile = CheckpointMessageOf<'SendFile'>;

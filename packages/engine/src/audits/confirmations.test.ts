@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration } from '@gaios/core';
 import { VirtualClock } from '@gaios/testkit';
-import type { ProposeCall } from '../requests/proposals.ts';
+import type { ProposeCall } from '../requests/pending-proposal.ts';
 import type { Operation } from '../execution/replay-state.ts';
 import type { Confirmation } from '../requests/confirmation.ts';
 import { Confirmations } from './confirmations.ts';

@@ -7,7 +7,7 @@
 import { GaiosError, unwrapRequest, wrapValue, type SMFac } from '@gaios/sm-base';
 import { usesSqlite } from '@gaios/sm-base/internal';
 import { votersOf, type Configuration } from '@gaios/core';
-import type { ProposeCall } from '../requests/proposals.ts';
+import type { ProposeCall } from '../requests/pending-proposal.ts';
 import type { Confirmations } from './confirmations.ts';
 import { isMajority } from './round.ts';
 

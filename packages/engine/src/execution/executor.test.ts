@@ -15,7 +15,7 @@ import { VirtualClock } from '@gaios/testkit';
 import { Deadlines } from '../util/deadlines.ts';
 import type { ExecutorHost } from './types.ts';
 import { Executor } from './executor.ts';
-import type { Query } from './queries.ts';
+import type { Query } from './queries/queries.ts';
 import type { Stall } from './stalls.ts';
 import { ReplayState } from './replay-state.ts';
 import { TimeSlice } from '../util/time-slice.ts';

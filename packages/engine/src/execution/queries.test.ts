@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { SMFac, StateMachine } from '@gaios/sm-base';
 import { WATCH_LOSS } from '../api/machine-results.ts';
 import { TimeSlice } from '../util/time-slice.ts';
-import { Queries } from './queries.ts';
+import { Queries } from './queries/queries.ts';
 
 /** Asks a machine on a thread 1,000 queries at once. Each takes 10 ms, and their callers leave at `leaveMs`. */
 const play = async (thread: 'blocks' | 'overlaps', leaveMs = Infinity) => {

@@ -1,79 +1,29 @@
-/** Who leads a group, as this node sees it, and what this node does to lead the group or to hand it over. */
+/**
+ * Who leads a group, as this node sees it, and what this node does to lead the group or to hand it over. leading/ has
+ * further reasons to give up the lead, and the choice of a successor.
+ */
 
-import {
-  membersOf,
-  quorumSystem,
-  votersOf,
-  type Configuration,
-  type LeaseOptions,
-  type ReplicaView,
-} from '@gaios/core';
+import { quorumSystem, votersOf, type Configuration, type LeaseOptions, type ReplicaView } from '@gaios/core';
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { ExecutionProgress } from '../leadership/backlog.ts';
-import type { Judged, PoorPeers } from '../links/link-comparison.ts';
 import type { Executing } from '../leadership/machine-lag.ts';
 import type { GroupShared } from './types.ts';
-import type { StateAndReason } from './state.ts';
-import type { GuardedReplica } from '../driver/guarded-replica.ts';
-import type { GroupMaster, MasterHost } from '../leadership/master.ts';
-import { PRIORITY_MAX } from '../api/limits.ts';
-import type { Tuning } from '../api/tuning.ts';
-import { inRank } from '../leadership/ranking.ts';
-
-/**
- * For how many election timeouts a node that dropped its mastership does not stand, so that the others can take over.
- */
-const NOT_STANDING = 2;
+import type { MasterHost } from '../leadership/master.ts';
+import { MemberReach } from './leading/member-reach.ts';
+import { PoorLinks } from './leading/poor-links.ts';
+import { successorsOf } from './leading/successors.ts';
+import { NOT_STANDING, RESTING, type LedGroup } from './leading/types.ts';
 
 /** A leader that loses its quorum twice within this many election timeouts has unsteady links. */
 const FLAPPING = 5;
 
-/**
- * For how many times `executeLagMs` a node takes no group back after it has yielded because of its machines or its links. The
- * trouble may show only while the node leads, and the lead must not go round.
- */
-const RESTING = 15;
-
-/** A node that is changing the members asks for facts in every heartbeat interval. After this many without, it has ended. */
-const ASKING = 3;
-
-interface LedGroup {
-  readonly groupIdx: number;
-  /**
-   * The group's replica. It is not there yet in the constructor: the replica needs the machines, and one of them needs
-   * the leadership.
-   */
-  readonly replica: Pick<
-    GuardedReplica,
-    | 'campaign'
-    | 'keepLeading'
-    | 'resign'
-    | 'drop'
-    | 'transfer'
-    | 'laggards'
-    | 'holdsLease'
-    | 'fortifiersCover'
-  >;
-  readonly view: ReplicaView;
-  readonly tuning: Pick<
-    Tuning,
-    'masterLeaseMs' | 'heartbeatIntervalMs' | 'electionTimeoutMs' | 'campaignTimeoutMs' | 'executeLagMs'
-  >;
-  readonly master: Pick<GroupMaster, 'isUsed' | 'transfer' | 'endAll'>;
-  readonly membership: { readonly without: Configuration | undefined; askHowFar(): void };
-  readonly leads: boolean;
-  readonly isStopped: boolean;
-  readonly state: StateAndReason;
-  readonly executor: ExecutionProgress & Readonly<Record<'isStalled' | 'isRestoring' | 'lacksLog', boolean>>;
-  readonly lacksRow: boolean;
-  readonly lacksState: boolean;
-}
-
-export class GroupLeadership implements Candidate, Balanced, Executing, Judged, MasterHost {
+export class GroupLeadership implements Candidate, Balanced, Executing, MasterHost {
   readonly groupIdx: number;
   /** The options of this node's lease as leader. `setLeaseMs` changes them. */
   readonly lease: LeaseOptions;
+  readonly poorLinks: PoorLinks;
+  readonly memberReach: MemberReach;
   readonly #group: LedGroup;
   readonly #shared: GroupShared;
   /** `#isBlocked` when leadership was last considered. */
@@ -83,16 +33,13 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   #ledBallot = 0;
   #lostQuorumMs = -Infinity;
   #restsUntilMs = -Infinity;
-  /** The last reign that this node gave up because of its links. By `electedMs`, the others should have a new leader. */
-  #outreached:
-    { readonly ballot: number; readonly electedMs: number; readonly restsUntilMs: number } | undefined;
-  /** The voter that keeps asking for facts, and reaches a member that this leader does not. */
-  #asker: { readonly nodeId: number; readonly sinceMs: number; readonly lastMs: number } | undefined;
 
   constructor(group: LedGroup, shared: GroupShared) {
     this.groupIdx = group.groupIdx;
     this.#group = group;
     this.#shared = shared;
+    this.poorLinks = new PoorLinks(this, group, shared);
+    this.memberReach = new MemberReach(this, group, shared);
     const { liveness, options } = shared;
     this.lease = { support: liveness.support, reads: options.leaseReads, capMs: group.tuning.masterLeaseMs };
   }
@@ -131,7 +78,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   }
 
   get givesWay(): boolean {
-    return this.lagsAlone || this.#wasOutreached;
+    return this.lagsAlone || this.poorLinks.wasOutreached;
   }
 
   get isOutside(): boolean {
@@ -141,7 +88,8 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   /** Whether this node could lead the group, and would lead it well. */
   get mayLead(): boolean {
     if (this.#shared.lag.lags(this) || this.nowMs() < this.#restsUntilMs) return false;
-    if (this.#wasOutreached || this.#needs(this.#shared.liveness.loss.lossy)) return false;
+    if (this.poorLinks.wasOutreached || this.poorLinks.needs(this.#shared.liveness.links.loss.lossy))
+      return false;
     const { state, view } = this.#group;
     const { votes, bound, isBehind } = view;
     return state.state === 'running' && votes && bound && !isBehind && !this.#isBlocked;
@@ -198,7 +146,10 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   /** Poor links may cost this node the lead before it has judged them. It must not ask for the group as soon as they are idle. */
   #restIfOutbid(ledBallot: number): void {
     const { promised, highestSeen } = this.view;
-    if (Math.max(promised, highestSeen) > ledBallot && this.#needs(this.#shared.driver.outbox.links.waiting))
+    if (
+      Math.max(promised, highestSeen) > ledBallot &&
+      this.poorLinks.needs(this.#shared.driver.outbox.links.waiting)
+    )
       this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
   }
 
@@ -236,128 +187,18 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   }
 
   /**
-   * A leader that lags becomes master late, and runs timers and effects late. So it yields. A voter with a higher priority
-   * may answer, too, so it gets the time until this one answers again.
+   * A leader that lags becomes master late, and runs timers and effects late. So it yields. If another voter has a higher
+   * priority than `nodeId`, the leader waits for the second answer of `nodeId`, so that the other can answer meanwhile.
    */
   outrunBy(nodeId: number, isRepeated: boolean): void {
     if (!this.leads || this.view.transferTo !== 0 || this.laggards().includes(nodeId)) return;
-    const [best = nodeId] = this.#successors;
-    if (!isRepeated && this.#priorityOf(best) > this.#priorityOf(nodeId)) return;
+    const [best = nodeId] = successorsOf(this);
+    if (!isRepeated && this.priorityOf(best) > this.priorityOf(nodeId)) return;
     this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
     const facts = { groupIdx: this.groupIdx, to: nodeId };
     this.#shared.telemetry.log('info', 'handing a group over, because its machines lag on this node', facts);
     // A leader cannot hand over until it has executed the first instance of its reign.
     if (!this.transfer(nodeId)) this.#standAside();
-  }
-
-  // ---------------------------------------------------------------- poor links
-
-  /** Whether this node reaches no quorum without its links to these peers. */
-  #needs(poor: readonly number[]): boolean {
-    if (poor.length === 0) return false;
-    const { configuration } = this.view;
-    const reached = votersOf(configuration).filter(
-      (id) => id === this.#shared.self.nodeId || (this.isUp(id) && !poor.includes(id)),
-    );
-    return !quorumSystem(configuration).isQuorum(new Set(reached));
-  }
-
-  #votersAmong(nodeIds: readonly number[]): number[] {
-    return votersOf(this.view.configuration).filter((nodeId) => nodeIds.includes(nodeId));
-  }
-
-  rivals({ poor, stuck }: PoorPeers): readonly number[] {
-    const isHampered = this.#needs(poor) || this.#votersAmong(stuck).length > 0;
-    if (!isHampered || this.#wasOutreached) return [];
-    const { configuration } = this.view;
-    const { liveness, self } = this.#shared;
-    // A voter may be down here only because of this node's own links.
-    const others = votersOf(configuration).filter(
-      (nodeId) => nodeId !== self.nodeId && (this.isUp(nodeId) || liveness.isReachedByPeer(nodeId)),
-    );
-    return quorumSystem(configuration).isQuorum(new Set(others)) ? others : [];
-  }
-
-  /**
-   * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or slow, and a quorum without
-   * it has good links, it gives up. A hand-over would need the poor links, so the others hold an election.
-   *
-   * All calls at a voter behind a stuck link fail. So even a leader with a quorum gives up, if another node reaches that voter.
-   * It does not hand over then either, since its other links may be about to get stuck, too.
-   */
-  outreachedBy(nodeIds: readonly number[], peers: PoorPeers): void {
-    const { poor, stuck } = peers;
-    const { configuration, ballot } = this.view;
-    const [first = 0, ...reached] = nodeIds;
-    const isBetter =
-      this.rivals(peers).includes(first) &&
-      quorumSystem(configuration).isQuorum(new Set(nodeIds)) &&
-      (this.#needs(poor) || this.#votersAmong(stuck).every((nodeId) => reached.includes(nodeId)));
-    if (!isBetter || this.peerLags(first)) return;
-    if (peers.mayPass && this.#priorityOf(first) < this.#priorityOf(this.#shared.self.nodeId)) return;
-    const facts = { groupIdx: this.groupIdx, peers: poor };
-    this.#shared.telemetry.log(
-      'warn',
-      'giving up the lead, because other voters have better links than this node',
-      facts,
-    );
-    const { electionTimeoutMs, electionPriorityMs, campaignTimeoutMs, executeLagMs } =
-      this.#shared.options.tuning;
-    const electedMs =
-      this.nowMs() + NOT_STANDING * electionTimeoutMs + PRIORITY_MAX * electionPriorityMs + campaignTimeoutMs;
-    this.#outreached = { ballot, electedMs, restsUntilMs: this.nowMs() + RESTING * executeLagMs };
-    this.#group.replica.drop(electedMs);
-  }
-
-  get #wasOutreached(): boolean {
-    return this.#outreached !== undefined && this.nowMs() < this.#outreached.restsUntilMs;
-  }
-
-  /**
-   * Whether this node ignores candidates to which its link is poor. It may know more of the log than they do, and they would wait
-   * to learn that over this link. The other voters are a quorum, so they hold all that was chosen.
-   */
-  get abstains(): boolean {
-    return this.#outreached?.ballot === this.view.ballot && this.nowMs() < this.#outreached.electedMs;
-  }
-
-  // ---------------------------------------------------------------- members out of reach
-
-  /**
-   * Notes that a node has asked for facts, as it does while it changes the members. A change may wait for ever for a
-   * member that the leader cannot reach: for its support, or to bind its disk. So the leader hands over to a voter that
-   * reaches it.
-   */
-  askedBy(nodeId: number): void {
-    const { heartbeatIntervalMs, electionTimeoutMs } = this.#group.tuning;
-    const nowMs = this.nowMs();
-    if (nowMs > (this.#asker?.lastMs ?? Infinity) + ASKING * heartbeatIntervalMs) this.#asker = undefined;
-    const { nodeId: asker = nodeId, sinceMs = nowMs } = this.#asker ?? {};
-    if (asker !== nodeId || !this.leads || !this.#reachesFurther(nodeId)) return;
-    this.#asker = { nodeId, sinceMs, lastMs: nowMs };
-    if (nowMs < sinceMs + electionTimeoutMs || this.view.transferTo !== 0) return;
-    if (this.peerLags(nodeId) || this.laggards().includes(nodeId) || !this.transfer(nodeId)) return;
-    this.#asker = undefined;
-    const facts = { groupIdx: this.groupIdx, to: nodeId };
-    this.#shared.telemetry.log(
-      'info',
-      'handing a group over, because this node cannot reach a member',
-      facts,
-    );
-  }
-
-  /** Whether that node is a voter that reaches a quorum, and a member that this node does not reach. */
-  #reachesFurther(nodeId: number): boolean {
-    const { liveness, self } = this.#shared;
-    const { configuration } = this.view;
-    const reached = membersOf(configuration).filter(
-      (id) => id === nodeId || liveness.support.supports(nodeId, id, this.nowMs()) === true,
-    );
-    return (
-      reached.some((id) => id !== self.nodeId && !this.isUp(id)) &&
-      votersOf(configuration).includes(nodeId) &&
-      quorumSystem(configuration).isQuorum(new Set(reached))
-    );
   }
 
   // ---------------------------------------------------------------- the lease
@@ -428,22 +269,10 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     if (!this.leads) return false;
     // Ends a transfer that the user asked for, because its target may not be able to take over.
     this.#group.master.endAll(why);
-    return this.#successors.some((nodeId) => this.transfer(nodeId));
+    return successorsOf(this).some((nodeId) => this.transfer(nodeId));
   }
 
-  /** The other voters that are up, best first: those that are current, and among them those with the highest priority. */
-  get #successors(): number[] {
-    const laggards = this.laggards();
-    // Nothing is proposed until the successor knows the whole log, and it is not master until it has executed that log.
-    // Learning is the quicker of the two.
-    const drawbacks = (id: number): number =>
-      (this.peerIsStalled(id) ? 4 : 0) + (this.peerLags(id) ? 2 : 0) + (laggards.includes(id) ? 1 : 0);
-    return inRank(this.groupIdx, votersOf(this.view.configuration))
-      .filter((nodeId) => this.isUp(nodeId))
-      .toSorted((a, b) => drawbacks(a) - drawbacks(b) || this.#priorityOf(b) - this.#priorityOf(a));
-  }
-
-  #priorityOf(nodeId: number): number {
+  priorityOf(nodeId: number): number {
     return this.#shared.priorities.of(nodeId, this.groupIdx);
   }
 

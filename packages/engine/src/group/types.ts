@@ -84,7 +84,6 @@ export interface GroupShared extends NodeContext {
     | 'hashes'
     | 'heartbeatOf'
     | 'hasSameSqlite'
-    | 'countFirstHash'
     | 'isUp'
     | 'isReachedByPeer'
     | 'speaker'
@@ -95,8 +94,7 @@ export interface GroupShared extends NodeContext {
     | 'clocks'
     | 'clusterClock'
     | 'seen'
-    | 'loss'
-    | 'roundTripMs'
+    | 'links'
     | 'disks'
     | 'isCongested'
   >;

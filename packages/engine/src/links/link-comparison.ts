@@ -11,9 +11,9 @@ import { encodePayload, type PeerPayload } from '@gaios/proto';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Links, PoorLink } from './links.ts';
 import type { ValueSources } from './value-sources.ts';
-import type { LinkLoss } from './link-loss.ts';
-import { LASTING_TIMEOUTS, type RoundTrips } from './round-trips.ts';
+import { LASTING_TIMEOUTS } from './round-trips.ts';
 import type { Due } from '../util/deadlines.ts';
+import type { LinkQuality } from './link-quality.ts';
 
 type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
 
@@ -35,7 +35,7 @@ export interface Judged {
 
 export interface ComparedPeers {
   readonly valueSources: ValueSources;
-  readonly liveness: { readonly roundTrips: RoundTrips; readonly loss: LinkLoss };
+  readonly liveness: { readonly links: LinkQuality };
 }
 
 /** A voter must deliver this many times as much as the leader. */
@@ -82,7 +82,7 @@ export class LinkComparison implements Due {
 
   /** The peer reaches these nodes without loss, but not this node. That proves no rate, so full links do not count. */
   steadyLinks(from: number, nodeIds: readonly number[]): void {
-    const { lossy } = this.#peers.liveness.loss;
+    const { lossy } = this.#peers.liveness.links.loss;
     if (!lossy.includes(from)) return;
     for (const group of this.#led())
       group.outreachedBy([from, ...nodeIds], { poor: lossy, stuck: [], mayPass: false });
@@ -90,7 +90,9 @@ export class LinkComparison implements Due {
 
   /** The peers behind these links, and those behind lossy links. One fault can make some links stuck, and others lossy. */
   #peersOf(links: readonly PoorLink[]): PoorPeers {
-    const poor = [...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.loss.lossy])];
+    const poor = [
+      ...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.links.loss.lossy]),
+    ];
     const mayPass = links.every(
       (link) => !link.isStuck && (this.#isDetour(link) || this.#servesImport(link)),
     );
@@ -161,7 +163,7 @@ export class LinkComparison implements Due {
 
   /** If answers are late here, too, then all routes have become longer or the peers are busy, and no other leader would help. */
   #answer(leader: number, passed: readonly number[]): void {
-    const nodeIds = passed.filter((nodeId) => !this.#peers.liveness.roundTrips.isOftenLate(nodeId));
+    const nodeIds = passed.filter((nodeId) => !this.#peers.liveness.links.roundTrips.isOftenLate(nodeId));
     if (nodeIds.length > 0) this.#send(leader, { kind: 'ProbeResult', nodeIds });
   }
 

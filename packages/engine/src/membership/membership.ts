@@ -68,7 +68,7 @@ interface MembershipGroup {
     readonly isKnown: boolean;
     readonly cannotLead: boolean;
     transfer(nodeId: number): boolean;
-    askedBy(nodeId: number): void;
+    readonly memberReach: { askedBy(nodeId: number): void };
     fortifiersCover(configuration: Configuration): boolean;
   };
   readonly master: { heard(nodeId: number, canLead: boolean): void };
@@ -342,7 +342,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (message.kind === 'AskForFacts') {
       // A peer that has the log asks only members.
       if (message.gid !== 0) this.#added();
-      leadership.askedBy(from.nodeId);
+      leadership.memberReach.askedBy(from.nodeId);
       return this.#tell(from.nodeId, message.version);
     }
     const { version } = this.current;

@@ -8,7 +8,7 @@
  * shows that it hears this node. The marks of flow control show that, too, so a peer whose data keeps arriving stays up.
  *
  * A node sends no heartbeats after a storage error, nor while it stands aside because its disk is slow (slow-disks.ts).
- * After a pause of this process, the messages that waited are received before support is withdrawn from anybody.
+ * After a pause of this process, the messages that waited are received before support is withdrawn from anybody (pauses.ts).
  */
 
 import type { Clock, Identity, Transport } from '@gaios/sm-base';
@@ -26,12 +26,13 @@ import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import type { Absences } from './absences.ts';
 import { ClusterClock, type ClusterClockLimits } from './cluster-clock.ts';
-import { LinkLoss } from '../links/link-loss.ts';
 import { PeerClocks, type ClockReading, type Side } from './peer-clocks.ts';
-import { RoundTrips } from '../links/round-trips.ts';
 import { SeenTime } from './seen-time.ts';
 import { SlowDisks, type SlowDisksParts } from './slow-disks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
+import { LinkQuality } from '../links/link-quality.ts';
+import { HashReports } from './hash-reports.ts';
+import { Pauses } from './pauses.ts';
 
 export interface LivenessLimits extends ClusterClockLimits {
   readonly heartbeatIntervalMs: number;
@@ -81,20 +82,15 @@ interface Peer {
   heard: boolean;
   /** Whether an extra heartbeat has acknowledged the peer's first answer. */
   greeted: boolean;
-  /** The last one over this connection. It tells what the peer's release can do. */
+  /** The last heartbeat over this connection. It tells what the peer's release can do. */
   lastHeartbeat?: PairMessageOf<'Heartbeat'>;
-  /** From its last heartbeat over any connection. 0: that has named none. */
+  /** From its last heartbeat over any connection. 0: the heartbeat named no version. */
   sqliteVersion?: number;
   /** When its last heartbeat or answer arrived. */
   heardMs?: number;
   /** When `dataArrived` was last called for it. */
   dataMs?: number;
 }
-
-/** After a pause longer than this share of the duration of support, what this node knows of its peers is stale. */
-const PAUSE_SHARE = 1 / 4;
-/** If a heartbeat is late by more than this share of its interval, this process was too busy to notice an answer. */
-const LATE_SHARE = 1 / 4;
 
 /** Peers would refuse a heartbeat with a time before 1970, and a wrong clock must not cost a node its support. */
 const sendable = (ms: number): number => Math.max(1, Math.floor(ms));
@@ -110,42 +106,30 @@ export class PeerLiveness implements Due {
   readonly clocks: PeerClocks;
   readonly clusterClock: ClusterClock;
   readonly seen: SeenTime;
-  readonly loss = new LinkLoss();
-  readonly roundTrips: RoundTrips;
-  /** The longest round trip to a peer that is up, as of the last heartbeat. */
-  roundTripMs = 0;
+  readonly pauses: Pauses;
+  readonly links: LinkQuality;
   readonly disks: SlowDisks;
-  /** What the heartbeats say about this node's hashes (audits/bytes/state-rounds.ts). */
-  readonly hashes = { slow: new Set<number>(), first: 0, throwing: new Set<number>() };
-  /** This node's, as heartbeats name it. */
+  readonly hashes = new HashReports(() => this.#beat(this.nodeIds));
+  /** This node's version of SQLite, as heartbeats name it. */
   sqliteVersion: number | undefined = undefined;
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
-  #lastSeenMs: number;
-  #graceUntilMs = 0;
   #beatMs = 0;
-  /** Whether the last heartbeats left on time. If not, this process is too busy to judge its links by their answers. */
-  #isPunctual = true;
   #silent = false;
-  /** Uptime minus monotonic time, at the start or after the last sleep. */
-  #sleptMs: number;
   #onCleanStop: (() => void) | undefined;
 
   constructor(parts: PeerLivenessParts) {
     const { clock, limits, self, record } = parts;
     this.#parts = parts;
-    this.roundTrips = new RoundTrips(parts.telemetry, limits);
-    // The order matters: a pause between the two readings looks like a sleep. In the other order, it would hide one.
-    const uptimeMs = clock.uptimeMs?.() ?? 0;
-    this.#lastSeenMs = clock.monotonicMs();
-    this.#sleptMs = uptimeMs - this.#lastSeenMs;
+    this.links = new LinkQuality(parts);
+    this.pauses = new Pauses(parts);
     this.support = new Support({
       self,
       durationMs: limits.electionTimeoutMs,
       driftPpm: limits.maxClockDriftPpm,
       slackMs: clock.uptimeMs === undefined ? 0 : SLEEP_SLACK_MS,
       record,
-      startMs: this.#lastSeenMs,
+      startMs: this.pauses.lastSeenMs,
     });
     this.clocks = new PeerClocks({ nodeId: self.nodeId, ageMaxMs: limits.electionTimeoutMs });
     this.clusterClock = new ClusterClock(this.clocks, limits);
@@ -169,8 +153,8 @@ export class PeerLiveness implements Due {
     for (const peer of this.#peers.values()) {
       if (nodeIds.includes(peer.nodeId)) continue;
       this.#peers.delete(peer.nodeId);
-      this.roundTrips.forget(peer.nodeId);
-      this.loss.forget(peer.nodeId);
+      this.links.roundTrips.forget(peer.nodeId);
+      this.links.loss.forget(peer.nodeId);
       this.disks.forget(peer.nodeId);
       this.#down(peer, 'it is no longer a member', Infinity, true);
     }
@@ -185,12 +169,9 @@ export class PeerLiveness implements Due {
     return this.#peers.has(nodeId);
   }
 
-  /**
-   * Until when support is withdrawn from nobody and nobody campaigns, because this process has paused. Without a pause,
-   * the time is in the past.
-   */
+  /** See `Pauses`. */
   get graceUntilMs(): number {
-    return this.#graceUntilMs;
+    return this.pauses.graceUntilMs;
   }
 
   /** The process that runs as that node, while it is up. */
@@ -216,12 +197,6 @@ export class PeerLiveness implements Due {
     if (own === undefined || nodeId === this.#parts.self.nodeId) return true;
     const version = this.#peers.get(nodeId)?.sqliteVersion;
     return version === undefined ? undefined : version === own || version === 0;
-  }
-
-  /** Counts a first hash that begins or ends, and tells the peers at once. */
-  countFirstHash(change: 1 | -1): void {
-    this.hashes.first += change;
-    this.#beat(this.nodeIds);
   }
 
   isUp(nodeId: number): boolean {
@@ -255,14 +230,13 @@ export class PeerLiveness implements Due {
    */
   clockOffsetMs(nodeId: number): number | undefined {
     const aheadMs = this.clocks.aheadMs(nodeId, this.#read());
-    const roundTripMs = this.roundTrips.lastMs(nodeId);
+    const roundTripMs = this.links.roundTrips.lastMs(nodeId);
     return aheadMs === undefined || roundTripMs === undefined ? undefined : aheadMs + roundTripMs / 2;
   }
 
   /** Whether the computer has slept since the last reaction to a sleep. */
   get hasSlept(): boolean {
-    const { clock } = this.#parts;
-    return clock.uptimeMs !== undefined && this.#sleepMs(clock.uptimeMs()) > SLEEP_SLACK_MS;
+    return this.pauses.hasSlept;
   }
 
   /**
@@ -275,9 +249,9 @@ export class PeerLiveness implements Due {
   }
 
   start(): void {
-    this.#lastSeenMs = this.#parts.clock.monotonicMs();
+    this.pauses.lastSeenMs = this.#parts.clock.monotonicMs();
     this.#settle();
-    this.onDue(this.#lastSeenMs);
+    this.onDue(this.pauses.lastSeenMs);
   }
 
   /** Stops the heartbeats because the storage has failed. The peers notice. */
@@ -304,17 +278,6 @@ export class PeerLiveness implements Due {
     return ended;
   }
 
-  /** Called at least once per heartbeat interval. A larger gap between two calls is a pause of this process. */
-  observe(nowMs: number): void {
-    const { heartbeatIntervalMs, electionTimeoutMs } = this.#parts.limits;
-    const gapMs = nowMs - this.#lastSeenMs;
-    if (gapMs < 0) return;
-    this.#lastSeenMs = nowMs;
-    if (gapMs <= heartbeatIntervalMs + electionTimeoutMs * PAUSE_SHARE) return;
-    this.#graceUntilMs = nowMs + heartbeatIntervalMs;
-    this.#parts.telemetry.emit('paused', { durationMs: Math.round(gapMs) });
-  }
-
   connected(identity: Identity): void {
     const peer = this.#peers.get(identity.nodeId);
     if (peer === undefined) return;
@@ -330,7 +293,7 @@ export class PeerLiveness implements Due {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined) return;
     peer.identity = undefined;
-    this.loss.forget(nodeId);
+    this.links.loss.forget(nodeId);
     this.disks.forget(nodeId);
     this.#down(peer, reason, this.#parts.clock.monotonicMs() - (peer.heardMs ?? -Infinity), isDeliberate);
   }
@@ -346,8 +309,8 @@ export class PeerLiveness implements Due {
     this.support.receive(from, message, readingMs);
     if (message.kind === 'DropSupport') this.#parts.absences.announcedStop(from);
     if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot) {
-      this.roundTrips.answered(from.nodeId, message.seq, readingMs);
-      this.loss.answered(from.nodeId);
+      this.links.roundTrips.answered(from.nodeId, message.seq, readingMs);
+      this.links.loss.answered(from.nodeId);
     }
     if (message.kind === 'Heartbeat') {
       peer.lastHeartbeat = message;
@@ -367,16 +330,6 @@ export class PeerLiveness implements Due {
     this.#refresh(peer);
   }
 
-  /** Of the last heartbeat that the peer has answered; Infinity: none. */
-  roundTripTo(nodeId: number): number {
-    return this.roundTrips.lastMs(nodeId) ?? Infinity;
-  }
-
-  /** Whether the peer's answers are late, and not because this process is busy. `waitedMs`: the wait for one that is open. */
-  isLate(nodeId: number, waitedMs: number): boolean {
-    return this.#isPunctual && this.roundTrips.isLate(nodeId, waitedMs);
-  }
-
   /** Whether this node sends heartbeats at present. */
   get isBeating(): boolean {
     return !this.#silent && !this.disks.standsAside;
@@ -388,7 +341,7 @@ export class PeerLiveness implements Due {
     if (peer?.up !== true) return;
     peer.dataMs = this.#parts.clock.monotonicMs();
     this.support.prolong(from, peer.dataMs);
-    this.loss.answered(from.nodeId);
+    this.links.loss.answered(from.nodeId);
   }
 
   /** Whether the peer's support has run out for lack of timely answers, although data keeps passing the link. */
@@ -403,12 +356,12 @@ export class PeerLiveness implements Due {
   /** Sends heartbeats every interval, and handles what expires in between. */
   onDue(nowMs: number): void {
     const { limits, clock, deadlines, telemetry } = this.#parts;
-    this.observe(nowMs);
+    this.pauses.observe(nowMs);
     this.#noticeSleep();
     if (nowMs >= this.#beatMs) {
       if (this.#beatMs > 0)
         telemetry.observe('gaios_event_loop_delay_seconds', (nowMs - this.#beatMs) / 1000);
-      this.#reviewLinks(nowMs);
+      this.links.review(this, nowMs - this.#beatMs);
       this.#beatMs = nowMs + limits.heartbeatIntervalMs;
       this.clusterClock.update(this.#parts.voters(), this.#read());
       this.seen.review(this.#read());
@@ -416,33 +369,11 @@ export class PeerLiveness implements Due {
       this.#reportDisk();
       this.#parts.tick(nowMs);
     }
-    const isInGrace = nowMs < this.#graceUntilMs;
+    const isInGrace = nowMs < this.graceUntilMs;
     if (!isInGrace) this.support.tick(clock.monotonicMs());
     this.#settle();
-    const expiresMs = isInGrace ? this.#graceUntilMs : this.support.deadlineMs;
+    const expiresMs = isInGrace ? this.graceUntilMs : this.support.deadlineMs;
     deadlines.set(this, Math.max(nowMs + 1, Math.min(this.#beatMs, expiresMs)));
-  }
-
-  /** The node at the other end of a lossy link may lead. It is told whom this node reaches well, so that it can yield. */
-  #reviewLinks(nowMs: number): void {
-    const { limits, transport } = this.#parts;
-    this.#isPunctual = nowMs - this.#beatMs <= limits.heartbeatIntervalMs * LATE_SHARE;
-    const roundTrips = this.nodeIds.map(
-      (nodeId) => (this.isUp(nodeId) && this.roundTrips.lastMs(nodeId)) || 0,
-    );
-    this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
-    const isWatching = this.#isPunctual && this.isBeating;
-    // On a narrow link, heartbeats wait behind this node's large values. Such a link is judged by its rate instead.
-    this.loss.endInterval((nodeId) => isWatching && !this.#parts.isSendingBulk(nodeId));
-    for (const to of this.loss.lossy) {
-      const nodeIds = this.loss.steady;
-      if (nodeIds.length > 0 && this.isUp(to))
-        transport.send(
-          to,
-          'consensus',
-          encodePayload({ kind: 'links', message: { kind: 'SteadyLinks', nodeIds } }),
-        );
-    }
   }
 
   #beat(nodeIds: readonly number[]): void {
@@ -461,7 +392,7 @@ export class PeerLiveness implements Due {
     return { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
   }
 
-  /** A node that stands aside says this, too, so that its peers can tell why it is down. */
+  /** A node that stands aside still reports its slow disk, so that its peers can tell why it is down. */
   #reportDisk(): void {
     if (this.#silent) return;
     for (const { nodeId, identity } of this.#peers.values()) {
@@ -473,22 +404,10 @@ export class PeerLiveness implements Due {
   }
 
   #noticeSleep(): void {
-    const { clock, telemetry } = this.#parts;
-    if (clock.uptimeMs === undefined) return;
-    const sleepMs = this.#sleepMs(clock.uptimeMs());
-    if (sleepMs <= SLEEP_SLACK_MS) return;
-    telemetry.emit('paused', { durationMs: Math.round(sleepMs) });
-    this.#sleptMs += sleepMs;
+    if (!this.pauses.takeSleep()) return;
     this.support.suspended();
-    this.clocks.clear(clock.monotonicMs());
+    this.clocks.clear(this.#parts.clock.monotonicMs());
     this.clusterClock.clear();
-  }
-
-  /**
-   * How much the uptime has gained on the monotonic clock since the start, or since the last sleep that was noticed.
-   */
-  #sleepMs(uptimeMs: number): number {
-    return uptimeMs - this.#parts.clock.monotonicMs() - this.#sleptMs;
   }
 
   /** Does what `Support` asks for. Its table has already changed: epochs advance before any group acts on them. */
@@ -505,13 +424,12 @@ export class PeerLiveness implements Due {
   }
 
   #send({ to, message }: PairSend): void {
-    if (message.kind === 'Heartbeat') this.roundTrips.sent(to, message.seq, this.#parts.clock.monotonicMs());
+    if (message.kind === 'Heartbeat')
+      this.links.roundTrips.sent(to, message.seq, this.#parts.clock.monotonicMs());
     const own = {
       wireVersion: CLUSTER_VERSION,
       flowVersion: 1,
-      slowHashes: [...this.hashes.slow],
-      firstHashes: this.hashes.first,
-      failedChecks: this.hashes.throwing.size,
+      ...this.hashes.fields,
       sqliteVersion: this.sqliteVersion,
     };
     const sent = message.kind === 'Heartbeat' ? { ...own, ...message } : message;

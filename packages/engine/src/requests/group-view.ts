@@ -2,7 +2,7 @@
 
 import type { GaiosError } from '@gaios/sm-base';
 import type { ReplicaView } from '@gaios/core';
-import type { Query } from '../execution/queries.ts';
+import type { Query } from '../execution/queries/queries.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 
 export interface GroupView {

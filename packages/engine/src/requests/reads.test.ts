@@ -4,7 +4,7 @@ import { VirtualClock } from '@gaios/testkit';
 import type { Consistency, EngineEvents, ReadResult } from '../api/types.ts';
 import { bounded, session } from '../api/consistency.ts';
 import { Deadlines } from '../util/deadlines.ts';
-import type { Query } from '../execution/queries.ts';
+import type { Query } from '../execution/queries/queries.ts';
 import { Reads } from './reads.ts';
 import { Telemetry } from '../api/telemetry.ts';
 

@@ -5,7 +5,7 @@ import { throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
 import { invalid } from '../protocol/errors.ts';
-import { extendsNewRecipe } from '../replay/advice.ts';
+import { extendsNewRecipe } from '../replica/replay/advice.ts';
 import { RECIPES_ABOVE, type Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import type { Operation } from '../replica/rules.ts';

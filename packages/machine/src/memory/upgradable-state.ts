@@ -1,7 +1,7 @@
 /** Adds to a state in memory what a class outside a release needs: `static previous` and `static migrate` (docs/without-releases.md). */
 
 import { decodeState } from '@gaios/codec';
-import { copyOfLegacyState } from '../replay/migration.ts';
+import { copyOfLegacyState } from './replay/migration.ts';
 import { STRICT } from '../protocol/classes.ts';
 import { invalid } from '../protocol/errors.ts';
 import { featuresOf } from '../protocol/features.ts';

@@ -2,7 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
-import { lacksOldClass } from '../replay/advice.ts';
+import { lacksOldClass } from './replay/advice.ts';
 import type { Definition } from './definition.ts';
 import type { Member } from './members.ts';
 import { strictOf, type Header, type Store, type Table } from './store.ts';

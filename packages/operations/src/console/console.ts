@@ -4,7 +4,7 @@ import { quorumSystem, type Member } from '@gaios/core';
 import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
 import { GRACE_MS, type OperatedGroup, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
-import { shortRanges } from '@gaios/backups/util/internal';
+import { shortRanges } from '@gaios/sm-base/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import type { JudgedGroup } from '../health/cluster.ts';
 import { runs } from '../health/group.ts';

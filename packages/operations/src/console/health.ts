@@ -6,7 +6,8 @@
 import type { ForkStatus, GroupState, StallCause, StallStatus } from '@gaios/engine/internal';
 import { printable } from '@gaios/sm-base';
 import { nodesInWords } from '@gaios/services/internal';
-import { counted, groupBy } from '@gaios/backups/util/internal';
+import { groupBy } from '@gaios/backups/util/internal';
+import { counted } from '@gaios/sm-base/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { problemsBesideReplication, problemsOf, type JudgedNode } from '../health/cluster.ts';
 import { isStalledOn, isStoppedByFork, outageOf, stalledByError, type Outage } from '../health/group.ts';

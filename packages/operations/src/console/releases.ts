@@ -3,7 +3,8 @@
 import type { MigrationCost } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, ReleasesStatus, ReleaseTarget, ReleaseWait } from '@gaios/services/internal';
-import { distinct, grouped, groupsText, nodesText } from '@gaios/backups/util/internal';
+import { distinct, grouped } from '@gaios/backups/util/internal';
+import { groupsText, nodesText } from '@gaios/sm-base/internal';
 import type { ReleaseRemark, ReleaseRow, ReleaseSummary } from './data.ts';
 
 export interface ReleasesOfNode {

@@ -1,7 +1,7 @@
 /** What is wrong with the backups of a cluster. */
 
 import type { BackupStatus } from '@gaios/backups/internal';
-import { nodesText } from '@gaios/backups/util/internal';
+import { nodesText } from '@gaios/sm-base/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 
 /** The archive is behind if it lags by more than the sum of these. The alert GaiosLogArchiveBehind uses the same. */

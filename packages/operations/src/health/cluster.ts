@@ -4,7 +4,8 @@
  */
 
 import type { GroupStatus } from '@gaios/services/internal';
-import { distinct, grouped, groupsText, nodesText, ranges } from '@gaios/backups/util/internal';
+import { distinct, grouped } from '@gaios/backups/util/internal';
+import { groupsText, nodesText, ranges } from '@gaios/sm-base/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { archiveProblems, encryptionProblems } from './backups.ts';
 import { isStalledOn, isStoppedByFork, outageOf, runs, stalledByError, type Outage } from './group.ts';

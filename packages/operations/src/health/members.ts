@@ -1,6 +1,7 @@
 /** What becomes of the members that are down: what the autopilot does about them, or what an operator has to do. */
 
-import { counted, distinct, nodesText } from '@gaios/backups/util/internal';
+import { distinct } from '@gaios/backups/util/internal';
+import { counted, nodesText } from '@gaios/sm-base/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 
 type Managed = Pick<NodeStatus, 'autopilot' | 'absentLearners'>;

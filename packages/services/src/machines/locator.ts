@@ -87,7 +87,7 @@ export class Locator {
       return undefined;
     const sinceMs = clock.monotonicMs() - AVOID_MS;
     const distanceOf = (nodeId: number): number =>
-      Math.min(peers.liveness.roundTripTo(nodeId), Number.MAX_VALUE);
+      Math.min(peers.liveness.links.roundTripTo(nodeId), Number.MAX_VALUE);
     return this.#membersOf(groupIdx)
       .map(({ nodeId }) => nodeId)
       .filter(

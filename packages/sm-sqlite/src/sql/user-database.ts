@@ -14,7 +14,7 @@ import type {
   SqlValue,
 } from '../base/machine-database.ts';
 import { AS_ARRAYS, asArrays, NOTE_QUERY, packed } from '../base/machine-database.ts';
-import { legacyObjectionTo } from '../replay/sql-rules.ts';
+import { legacyObjectionTo } from './replay/sql-rules.ts';
 import type { Binding } from './binding.ts';
 import type { Cache } from './cache.ts';
 import { CHANGE_NOTHING, type Source, type SqlFunctions } from './determinism.ts';

@@ -64,8 +64,8 @@ export const leftoverBugs = {
 
   // Q3
   'removed-checkpoint-stays': bug('leftovers', 'an old checkpoint is only renamed', shipping, {
-    file: checkpoint('store/store'),
-    find: 'if (to === goneOf(from)) await this.files.remove(to);',
+    file: checkpoint('store/folder-moves'),
+    find: 'if (to === goneOf(from)) await this.#files.remove(to);',
     replace: '',
   }),
 

@@ -64,7 +64,7 @@ export const linkBugs = {
   'full-link-counts-as-lossy': by(
     { electionTimeoutMs: 250, mbit: 2, valueBytes: 200 * KiB, queueMs: ONE_LINE_MS },
     'a leader gives up because its own values delay the answers to its heartbeats',
-    engine('peers/liveness'),
+    engine('links/link-quality'),
     ' && !this.#parts.isSendingBulk(nodeId)',
     ' && nodeId > 0',
   ),
@@ -202,22 +202,22 @@ export const linkBugs = {
   'voter-stays-behind-a-stuck-link': byPoorLinks(
     { fault: 'wrong MTU of one link' },
     'a leader keeps the lead while all calls at one voter fail, although another leader would reach that voter',
-    engine('group/leadership'),
+    engine('group/leading/poor-links'),
     'this.#votersAmong(stuck).length > 0',
     'this.#votersAmong(stuck).length < 0',
   ),
   'unreachable-voter-moves-the-lead': byPoorLinks(
     { fault: 'wrong MTU of a follower', voters: 5 },
     'a leader gives up because of a voter that no other leader would reach either',
-    engine('group/leadership'),
+    engine('group/leading/poor-links'),
     'reached.includes(nodeId)',
     'first !== nodeId && reached.length > 0',
   ),
   'successor-waits-for-a-stuck-link': byPoorLinks(
     { fault: 'wrong MTU', roundTripMs: 30 },
     "the candidates wait to learn the log over the old leader's stuck links",
-    engine('group/leadership'),
-    'return this.#outreached?.ballot === this.view.ballot && ',
-    'return this.#outreached?.ballot === -1 && ',
+    engine('group/leading/poor-links'),
+    '?.ballot === this.#leadership.view.ballot',
+    '?.ballot === -1',
   ),
 } satisfies Record<string, PlantedBug>;

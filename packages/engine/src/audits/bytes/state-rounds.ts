@@ -121,9 +121,9 @@ export class StateRounds implements Due, Asker {
   /** Has this node alone take its first hash. The peers hear of that while the value is being chosen, and leave theirs for later. */
   async #try(smIds: readonly number[], more: Pick<Compare, 'isUrgent'> = {}): Promise<void> {
     const { self, liveness } = this.#parts;
-    liveness.countFirstHash(1);
+    liveness.hashes.countFirst(1);
     await proposeAuditValue(this.#parts, { kind: 'compare', trial: { nodeId: self.nodeId, smIds }, ...more });
-    liveness.countFirstHash(-1);
+    liveness.hashes.countFirst(-1);
   }
 
   /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { DIRECTORY_SM_ID, type ExecuteContext } from '@gaios/sm-base';
-import { wanted } from '../test/support.ts';
+import { wanted } from '../../test/support.ts';
 import { decodeCommand, encodeCommand, type DirectoryCommand } from './directory-commands.ts';
 import { errorOf, GroupDirectory } from './directory.ts';
 import { comparableDirectory, type GroupEntry } from './directory-state.ts';
-import type { Target } from './members.ts';
+import type { Target } from '../members.ts';
 
 const members: Target = [wanted(1), wanted(2), wanted(3, 'learner')];
 const found: DirectoryCommand = { op: 'found', groupCount: 2, members };

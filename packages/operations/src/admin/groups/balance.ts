@@ -4,7 +4,7 @@
  */
 
 import { assignLeaders } from '@gaios/autopilot/placement/internal';
-import type { NodeStatus } from '../api/node-types.ts';
+import type { NodeStatus } from '../../api/node-types.ts';
 
 export interface Move {
   readonly groupIdx: number;

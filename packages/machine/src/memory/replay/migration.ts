@@ -2,10 +2,10 @@
 
 import { decodeState, encodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
-import type { SnapshotContents } from '../memory/snapshot.ts';
-import { invalid } from '../protocol/errors.ts';
-import { versionOf } from '../replica/members.ts';
-import { copyState } from '../transaction/state-transaction.ts';
+import type { SnapshotContents } from '../snapshot.ts';
+import { invalid } from '../../protocol/errors.ts';
+import { versionOf } from '../../replica/members.ts';
+import { copyState } from '../../transaction/state-transaction.ts';
 
 /** The static members of its class. */
 export interface Versioned {

@@ -14,9 +14,9 @@ import {
   type DirectoryCommandKind,
   type DirectoryCommandMap,
 } from './directory-commands.ts';
-import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
-import type { Target } from './members.ts';
-import { isTarget } from './validate.ts';
+import { fromBytes, isRecord, toBytes } from '../json-bytes.ts';
+import type { Target } from '../members.ts';
+import { isTarget } from '../validate.ts';
 
 export type GroupState = 'live' | 'draining' | 'destroyed';
 

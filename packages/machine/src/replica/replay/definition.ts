@@ -1,7 +1,7 @@
 /** Where a `Machine` or `SqliteMachine`, the classes of Gaios 0.2.0, differs from a strict class. */
 
-import { Definition } from '../replica/definition.ts';
-import type { Rules } from '../replica/rules.ts';
+import { Definition } from '../definition.ts';
+import type { Rules } from '../rules.ts';
 import { LegacyRules } from './rules.ts';
 
 export class LegacyDefinition extends Definition {

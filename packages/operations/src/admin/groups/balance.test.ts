@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { GroupStatus } from '../../../services/src/api/service-types.ts';
-import type { NodeStatus } from '../api/node-types.ts';
+import type { GroupStatus } from '../../../../services/src/api/service-types.ts';
+import type { NodeStatus } from '../../api/node-types.ts';
 import { movesToBalance } from './balance.ts';
 
 const voters = [1, 2, 3].map((nodeId) => ({ nodeId, address: `a:${nodeId}`, role: 'voter' as const }));

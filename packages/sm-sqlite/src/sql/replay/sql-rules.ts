@@ -3,8 +3,8 @@
  * harmless PRAGMAs in handlers, and must replay.
  */
 
-import { isHarmless, objectionTo, type Use } from '../sql/rules.ts';
-import { OWN_PREFIX, type Summary } from '../sql/summary.ts';
+import { isHarmless, objectionTo, type Use } from '../rules.ts';
+import { OWN_PREFIX, type Summary } from '../summary.ts';
 
 export const legacyObjectionTo = (summary: Summary, use: Use): string | undefined => {
   const { control } = summary;

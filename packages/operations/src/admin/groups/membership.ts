@@ -15,9 +15,9 @@ import {
   whyNotLeave,
   whyNotLeaveFirst,
 } from '@gaios/engine/internal';
-import type { NodeEvents } from '../api/node-types.ts';
-import { booleanField, integerField, invalid, type Fields } from './body.ts';
-import { operationOf } from './operations.ts';
+import type { NodeEvents } from '../../api/node-types.ts';
+import { booleanField, integerField, invalid, type Fields } from '../body.ts';
+import { operationOf } from '../operations.ts';
 import {
   get,
   post,
@@ -28,7 +28,7 @@ import {
   requiredGroup,
   timeoutOf,
   type ActionCall,
-} from './source.ts';
+} from '../source.ts';
 
 /** The result for one group. `unchanged`: the operation was already done there. */
 export type GroupEnd =

@@ -2,10 +2,10 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { Builder } from './builder.ts';
-import * as cbor from './format.ts';
+import * as cbor from '../format.ts';
 import { KeyBudget } from './key-budget.ts';
-import { isBytes } from './kinds.ts';
-import { framesOf, pathOf } from './path.ts';
+import { isBytes } from '../kinds.ts';
+import { framesOf, pathOf } from '../path.ts';
 import { Reader } from './reader.ts';
 
 /** Stands for a container whose items follow. */

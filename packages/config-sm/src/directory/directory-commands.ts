@@ -6,9 +6,9 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { Speaker } from '@gaios/core';
 import { isCount } from '@gaios/sm-base/internal';
-import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
-import { toTarget, type Target } from './members.ts';
-import { isNodeId, isTarget, NODE_ID_MAX, requireTarget } from './validate.ts';
+import { fromBytes, isRecord, toBytes } from '../json-bytes.ts';
+import { toTarget, type Target } from '../members.ts';
+import { isNodeId, isTarget, NODE_ID_MAX, requireTarget } from '../validate.ts';
 
 /** Limit for the name of a kind. The kind determines which state machines a group has. */
 export const GROUP_KIND_LENGTH_MAX = 64;

@@ -1,8 +1,8 @@
 /** Reads heads and the items that hold no others. Every length is compared with the input before it is used. */
 
 import { GaiosError } from '@gaios/sm-base';
-import * as cbor from './format.ts';
-import { isContinuation, readCutWtf8, readUtf8, readWtf8 } from './text.ts';
+import * as cbor from '../format.ts';
+import { isContinuation, readCutWtf8, readUtf8, readWtf8 } from '../text.ts';
 
 interface Runtime {
   readonly Buffer?: { from(memory: ArrayBufferLike): Uint8Array };

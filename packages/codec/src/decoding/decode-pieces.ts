@@ -4,9 +4,9 @@
  */
 
 import { Decoder } from './decode.ts';
-import * as cbor from './format.ts';
+import * as cbor from '../format.ts';
 import { Reader } from './reader.ts';
-import { isContinuation, readUtf8 } from './text.ts';
+import { isContinuation, readUtf8 } from '../text.ts';
 
 /** A long string is decoded in parts of at least this size. */
 const TEXT_PART_BYTES = 1024 * 1024;

@@ -6,10 +6,10 @@
 import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
-import type { NodeEvents } from '../api/node-types.ts';
-import { failure } from './answer.ts';
-import { invalid, requiredInteger, type Fields } from './body.ts';
-import { get, optionsOf, post, requiredGroup, timeoutOf } from './source.ts';
+import type { NodeEvents } from '../../api/node-types.ts';
+import { failure } from '../answer.ts';
+import { invalid, requiredInteger, type Fields } from '../body.ts';
+import { get, optionsOf, post, requiredGroup, timeoutOf } from '../source.ts';
 
 export const placementRoutes = {
   '/placement': get((source, query, { placement }) => {

@@ -2,21 +2,21 @@
 
 import { decodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
-import type { CommandEntry, Entry } from '../protocol/entry-kinds.ts';
-import { commandsOf, decoded } from '../protocol/entry.ts';
-import type { CommandContext, ViewContext } from '../protocol/members.ts';
-import type { Reply } from '../protocol/service.ts';
-import type { Definition } from '../replica/definition.ts';
-import { appendEvent } from '../replica/feed.ts';
-import { reasonOf, replyOfAll, synchronous } from '../replica/handlers.ts';
-import { changedLimits, DEFAULT_LIMITS, TIMERS_PER_OPERATION } from '../replica/limits.ts';
-import type { CallableMember, TimerMember } from '../replica/members.ts';
-import { addEffect, isBacklogFull, nextEffectId, removeEffect } from '../replica/outbox.ts';
-import { commandReply, DONE, statusReply, viewReply } from '../replica/replies.ts';
-import type { Changes, Operation, Rules } from '../replica/rules.ts';
-import { runOnce } from '../replica/sessions.ts';
-import type { Header, Store, StoredTimer } from '../replica/store.ts';
-import { cancelTimer, setTimer } from '../replica/timers.ts';
+import type { CommandEntry, Entry } from '../../protocol/entry-kinds.ts';
+import { commandsOf, decoded } from '../../protocol/entry.ts';
+import type { CommandContext, ViewContext } from '../../protocol/members.ts';
+import type { Reply } from '../../protocol/service.ts';
+import type { Definition } from '../definition.ts';
+import { appendEvent } from '../feed.ts';
+import { reasonOf, replyOfAll, synchronous } from '../handlers.ts';
+import { changedLimits, DEFAULT_LIMITS, TIMERS_PER_OPERATION } from '../limits.ts';
+import type { CallableMember, TimerMember } from '../members.ts';
+import { addEffect, isBacklogFull, nextEffectId, removeEffect } from '../outbox.ts';
+import { commandReply, DONE, statusReply, viewReply } from '../replies.ts';
+import type { Changes, Operation, Rules } from '../rules.ts';
+import { runOnce } from '../sessions.ts';
+import type { Header, Store, StoredTimer } from '../store.ts';
+import { cancelTimer, setTimer } from '../timers.ts';
 
 export class LegacyRules implements Rules {
   readonly fields = undefined;

@@ -2,11 +2,11 @@
 
 import type { QueryContext, SlotPlace, SMFac } from '@gaios/sm-base';
 import { isThenable, whileReadable } from '@gaios/sm-base/internal';
-import { isOnThread, resultForCaller } from '../api/machine-results.ts';
+import { isOnThread, resultForCaller } from '../../api/machine-results.ts';
 import { QueryWindow } from './query-window.ts';
-import type { StallPoint } from './stalls.ts';
-import { Queue } from '../util/queue.ts';
-import type { TimeSlice } from '../util/time-slice.ts';
+import type { StallPoint } from '../stalls.ts';
+import { Queue } from '../../util/queue.ts';
+import type { TimeSlice } from '../../util/time-slice.ts';
 
 /** A read that is ready to run. */
 export interface Query {

@@ -1,8 +1,8 @@
 /** A container that is being decoded, and the rules by which an item enters it. */
 
-import type { Container } from './format.ts';
+import type { Container } from '../format.ts';
 import type { KeyBudget } from './key-budget.ts';
-import { stepOf, type Nested } from './path.ts';
+import { stepOf, type Nested } from '../path.ts';
 
 type Properties = Record<string, unknown>;
 

@@ -2,9 +2,9 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { NODE_ID_MAX } from '@gaios/engine/internal';
-import { requiredInteger } from './body.ts';
+import { requiredInteger } from '../body.ts';
 import { movesToBalance, type Move } from './balance.ts';
-import { get, optionsOf, post, queriedGroups, requiredGroup, timeoutOf } from './source.ts';
+import { get, optionsOf, post, queriedGroups, requiredGroup, timeoutOf } from '../source.ts';
 
 export const masterRoutes = {
   '/master': get((source, query) => {

@@ -1,0 +1,103 @@
+/** Pings the connections to all peers, and replaces or closes those that are silent or outdated. One timer serves all. */
+
+import type { Clock } from '@gaios/sm-base';
+import type { Timer } from '@gaios/sm-base';
+import type { Connection } from '../connection.ts';
+import type { Credentials } from '../credentials.ts';
+import { plainTextEnded } from '../credentials.ts';
+import type { TransportTuning } from '../options.ts';
+import type { Peer } from '../peer.ts';
+import type { Renewals } from '../renewals.ts';
+
+interface SweeperParts {
+  readonly clock: Clock;
+  readonly tuning: TransportTuning;
+  readonly peers: ReadonlyMap<number, Peer>;
+  readonly credentials: Credentials;
+  readonly renewals: Renewals;
+  readonly isClosing: () => boolean;
+  /** Called for each peer once in each ping interval, also if it has no connection. */
+  readonly pinged: (peer: Peer) => void;
+}
+
+/** Silence is measured in steps of this fraction of `redialAfterMs`. */
+const sweepsPerRedial = 8;
+/** After this share of such a step, a heartbeat takes the next sweep with it. */
+const earlySweepShare = 3 / 4;
+
+export class Sweeper {
+  readonly #parts: SweeperParts;
+  readonly #clock: Clock;
+  readonly #tuning: TransportTuning;
+  #timer: Timer | undefined;
+  #sweptMs = 0;
+  #pingedMs = 0;
+
+  constructor(parts: SweeperParts) {
+    this.#parts = parts;
+    this.#clock = parts.clock;
+    this.#tuning = parts.tuning;
+  }
+
+  start(): void {
+    this.#pingedMs = this.#clock.monotonicMs();
+    this.#schedule();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** Sets the timer for the next sweep. */
+  #schedule(): void {
+    this.#sweptMs = this.#clock.monotonicMs();
+    this.#timer = this.#clock.setTimer(this.#sweepEveryMs, () => this.#sweep());
+  }
+
+  get #sweepEveryMs(): number {
+    return Math.min(this.#tuning.pingIntervalMs, this.#tuning.redialAfterMs / sweepsPerRedial);
+  }
+
+  /** Moves a sweep that is nearly due into this turn of the event loop, so that an idle process need not wake for it. */
+  hurry(): void {
+    const clock = this.#clock;
+    const isNearlyDue = clock.monotonicMs() - this.#sweptMs >= earlySweepShare * this.#sweepEveryMs;
+    if (this.#timer === undefined || !isNearlyDue) return;
+    this.#timer.cancel();
+    this.#timer = undefined;
+    // A sweep calls the node's handlers, which must not run within a send.
+    clock.defer(() => this.#sweep());
+  }
+
+  #sweep(): void {
+    const { peers, credentials, renewals, isClosing, pinged } = this.#parts;
+    this.#timer = undefined;
+    if (isClosing()) return;
+    const nowMs = this.#clock.monotonicMs();
+    // If this process was suspended, what the peers sent is waiting in sockets that were not read yet.
+    const late = nowMs - this.#sweptMs > this.#tuning.pingIntervalMs * 2;
+    const pings = nowMs - this.#pingedMs >= this.#tuning.pingIntervalMs;
+    if (pings) this.#pingedMs = nowMs;
+    const { tls } = credentials;
+    const admitsPlain = credentials.admitsPlain();
+    for (const peer of peers.values()) {
+      for (const { active } of peer.links) {
+        if (!active) continue;
+        if (!admitsPlain && !active.isEncrypted) active.close(plainTextEnded.code, plainTextEnded.reason);
+        if (late) active.forgiveSilence(nowMs);
+        if (nowMs - active.heard(nowMs) > this.#tuning.silenceMaxMs) this.#endSilent(active);
+        else if (pings) active.ping();
+      }
+      peer.redialIfSilent(nowMs);
+      if (pings) pinged(peer);
+      if (tls) for (const link of peer.links) renewals.sweep(link, tls, nowMs);
+    }
+    this.#schedule();
+  }
+
+  #endSilent(connection: Connection): void {
+    connection.close('silent', `nothing was received for ${this.#tuning.silenceMaxMs} ms`);
+    // A silent peer would not answer the close frame either.
+    connection.terminate();
+  }
+}
