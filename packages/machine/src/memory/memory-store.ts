@@ -3,6 +3,7 @@
 import { LazyArray } from '@gaios/codec';
 import type { Reply, ReplyStatus } from '../protocol/service.ts';
 import { encodedInRow, type EncodedValue } from '../protocol/encoded-values.ts';
+import { sharedCode } from '../replica/releases.ts';
 import { emptyHeader, timerKey } from '../replica/store.ts';
 import type { Header, Store, StoredEffect, StoredSession, StoredTimer, Table } from '../replica/store.ts';
 import { MemoryTable } from './memory-table.ts';
@@ -88,7 +89,10 @@ export class MemoryStore implements Store {
     for (const event of events) this.putEvent(dropped + this.#events.size + 1, event);
     for (const [position, id, name, addedMs, payload] of effects)
       this.putEffect({ position, id, name, addedMs, payload });
-    for (const [name, key, rank, row] of tables) this.table(name).put(key, row, rank);
+    for (const [name, key, rank, stored] of tables) {
+      const row = name === 'release' && key === 'code' ? sharedCode(stored as Uint8Array) : stored;
+      this.table(name).put(key, row, rank);
+    }
   }
 
   /** Later operations do not change the result. Only the header and the sessions change in place, so only they are copied. */

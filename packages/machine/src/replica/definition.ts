@@ -67,6 +67,7 @@ export class Definition {
   #rules: Rules | undefined;
   #offersWatch: boolean | undefined;
   #name: string | undefined;
+  /** Of the members that handlers use. */
   readonly #names = new Map<Member, string>();
 
   /** @throws GaiosError INVALID_ARGUMENT */
@@ -101,7 +102,7 @@ export class Definition {
     const members = collectMembers(this.machine, this.#parts.base);
     this.checkNames([this.machine.constructor.name, ...members.keys()]);
     this.#members = members;
-    for (const [name, member] of this.#members) this.#names.set(member, name);
+    for (const [name, member] of members) if (!('schema' in member)) this.#names.set(member, name);
     return this.#members;
   }
 

@@ -227,12 +227,13 @@ const RESERVED = ['then', 'watch', 'toJSON', 'smId', 'command', 'view', 'state',
  */
 export const collectMembers = (machine: object, base: object): ReadonlyMap<string, Member> => {
   const members = new Map<string, Member>();
+  const seen = new Set<Member>();
   for (const [name, member] of Object.entries(machine)) {
     if (!isMember(member)) continue;
     const where = printable(`${machine.constructor.name}.${name}`);
     if (RESERVED.includes(name) || name in base || ENGINE_HOOKS.test(name))
       throw invalid(`${where} cannot be a ${member.kind}: Gaios uses this name itself`);
-    if ([...members.values()].includes(member))
+    if (seen.has(member))
       throw invalid(
         `${where} refers to the same ${member.kind} as another field: give each field its own definition`,
       );
@@ -241,6 +242,7 @@ export const collectMembers = (machine: object, base: object): ReadonlyMap<strin
         `${where} derives its key, which needs a StrictMachine or StrictSqliteMachine with \`static groups\``,
       );
     members.set(name, member);
+    seen.add(member);
   }
   const { name } = machine.constructor;
   if ((machine as { smId?: unknown }).smId !== smIdOf(machine.constructor))

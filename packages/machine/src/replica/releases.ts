@@ -77,3 +77,15 @@ interface ReleaseRows extends Pick<Table<unknown>, 'delete'> {
 
 /** Only a machine whose header has `strict` has them. */
 export const releaseRows = (store: Store): ReleaseRows => store.table('release') as ReleaseRows;
+
+/** By length, which tells most releases apart. */
+const codes = new Map<number, WeakRef<Uint8Array>>();
+
+/** The bytes for the row `code`: equal ones that another group already has in memory, or else these. */
+export const sharedCode = (bytes: Uint8Array): Uint8Array => {
+  const known = codes.get(bytes.length)?.deref();
+  if (known?.constructor === bytes.constructor && Buffer.compare(known, bytes) === 0) return known;
+  for (const [length, code] of codes) if (code.deref() === undefined) codes.delete(length);
+  codes.set(bytes.length, new WeakRef(bytes));
+  return bytes;
+};

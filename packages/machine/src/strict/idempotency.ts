@@ -32,8 +32,9 @@ interface Answer extends Pick<Reply, 'status' | 'value'> {
 const answers = (store: Store): Table<Answer> => store.table(ANSWERS);
 /** The same for the answers that a purge has erased. */
 const tombstones = (store: Store): Table<Answer> => store.table('purged idempotency keys');
-/** The bytes of each subject's answers. */
-const usages = (store: Store): Table<number> => store.table('idempotency keys of subjects');
+/** The table with the bytes of each subject's answers. It is only read by key. */
+export const KEY_BYTES = 'idempotency keys of subjects';
+const usages = (store: Store): Table<number> => store.table(KEY_BYTES);
 /** No subject is empty, so this row has the bytes of all. */
 const ALL = '';
 

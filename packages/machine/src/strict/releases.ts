@@ -7,12 +7,14 @@ import type { Release, ReleasedClass, SwitchTrial, TrialOptions } from '../repli
 import { REPLICA, type MachineReplica } from '../replica/replica.ts';
 import type { Operation } from '../replica/rules.ts';
 import type { Store } from '../replica/store.ts';
+import { SharedSchemas } from '../schemas/shared-schemas.ts';
 import { executeSwitch, trySwitch, type Side, type Switch } from './switch.ts';
 import { NO_ENTRY, withContext } from './transactions.ts';
 import type { UserState } from './user-state.ts';
 
 /** Each process constructs its own object, so the fields of that must not depend on the real clock or on chance. */
 const FIXED = { value: NO_ENTRY, header: { nowMs: 0 } };
+const schemas = new SharedSchemas();
 
 export class StrictReleases implements ReleaseRules, Side {
   readonly definition: Definition;
@@ -36,6 +38,7 @@ export class StrictReleases implements ReleaseRules, Side {
     definition.version = version;
     // Checks the class.
     void sideOf(definition).state.migrations;
+    schemas.giveTo(definition);
     return definition;
   }
 

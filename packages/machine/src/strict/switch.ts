@@ -14,7 +14,7 @@ import { reasonOf } from '../replica/handlers.ts';
 import { changedKeys } from '../replica/key-changes.ts';
 import { versionOf } from '../replica/members.ts';
 import { removeEffect } from '../replica/outbox.ts';
-import { releaseRows, type SwitchTrial, type TrialOptions } from '../replica/releases.ts';
+import { releaseRows, sharedCode, type SwitchTrial, type TrialOptions } from '../replica/releases.ts';
 import { NO_OBSERVER, type Observer, type Operation } from '../replica/rules.ts';
 import {
   EMPTY_STRICT_HEADER,
@@ -238,7 +238,7 @@ const recordSwitch = (operation: Operation, entry: SwitchEntry, { old, next }: S
   Object.assign((header.strict ??= { ...EMPTY_STRICT_HEADER }), { version: to, release: hash });
   header.revision = plan.takeover.revision;
   const rows = releaseRows(store);
-  rows.put('code', bytes);
+  rows.put('code', sharedCode(bytes));
   rows.put('migrations', plan.record);
   rows.delete('void');
   const { definition } = next;

@@ -4,7 +4,7 @@
  */
 
 import { replicaOf } from '@gaios/machine';
-import { Machine } from '@gaios/machine/internal';
+import { Machine, SharedSchemas } from '@gaios/machine/internal';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { reasonOf, type ServedGroup, type Telemetry } from '@gaios/engine/internal';
@@ -25,6 +25,8 @@ export interface ReleasedMachinesParts {
   readonly add: (groupIdx: number, machine: StateMachine) => void;
 }
 
+const schemas = new SharedSchemas();
+
 /** The object for a machine of a release. It keeps its files under `directory`, and gets all further code from `load`. */
 export const makeReleased = (
   { classes }: Release,
@@ -33,7 +35,9 @@ export const makeReleased = (
   load: LoadRelease,
 ): StateMachine => {
   const machine = Reflect.construct(classes.get(smId)!, [{ directory }]) as StateMachine;
-  replicaOf(machine)!.loadRelease = load;
+  const replica = replicaOf(machine)!;
+  replica.loadRelease = load;
+  schemas.giveTo(replica.definition);
   return machine;
 };
 
