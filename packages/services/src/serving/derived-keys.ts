@@ -1,37 +1,53 @@
 /** Tells callers the group of a call whose member derives its key, and refuses the call elsewhere (docs/keys.md). */
 
+import { createHash } from 'node:crypto';
 import { decodeValue } from '@gaios/codec';
 import { answerTo, type Definition, type Idempotency } from '@gaios/machine';
 import { groupOfKey, type AttemptOptions, type MachineRequest, type Routed } from '@gaios/machine/caller';
 import { derivedKey, haveKeysJustChanged, haveOtherKeys, shortKey } from '@gaios/machine/internal';
 import type { KeyedCall } from '@gaios/machine/internal';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, NO_BYTES } from '@gaios/sm-base';
 import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { MachineEndpoint } from './endpoint.ts';
 import { idempotencyOf, isRefusalOfClass } from '../machines/idempotency.ts';
 import type { NodeRequest } from '../machines/requests.ts';
 
+/** How many inputs of key functions a node remembers. */
+const FINISHED_MAX = 8_192;
+
 /**
- * Derives the key of a call. Returns undefined if the member has no key function. `hasFinished`: the function has just
- * returned for this very call, so it needs no time limit.
+ * Derives the key of a call. Returns undefined if the member has no key function. A function that has returned for the same
+ * input needs no time limit: a call without a key comes twice, and many calls have the argument of an earlier one.
  * @throws GaiosError KEY_FAILED
  */
 const keyOf = (
   { failures, shared, facts }: MachineEndpoint,
   definition: Definition,
   call: KeyedCall,
-  hasFinished = false,
 ): ReturnType<typeof derivedKey> =>
   derivedKey(definition, call, {
     failed: (failure) => failures.failed(failure),
     limited: (body, around) => {
-      if (hasFinished) return around(body);
+      const { finishedKeys } = shared;
+      const input = inputOf(definition, call);
+      if (finishedKeys.has(input)) return around(body);
+      const finishing = (): string => {
+        const key = body();
+        if (finishedKeys.size >= FINISHED_MAX) finishedKeys.clear();
+        finishedKeys.add(input);
+        return key;
+      };
       const run = { kind: 'key function', name: call.name, ...facts } as const;
-      return shared.userCode.limited(run, body, around, definition.release?.hash);
+      return shared.userCode.limited(run, finishing, around, definition.release?.hash);
     },
   });
 
-const codeOf = ({ release, version }: Definition): string | number => release?.hash ?? version;
+const inputOf = ({ smId, release, version }: Definition, { name, argument, caller }: KeyedCall): string =>
+  createHash('sha256')
+    .update(`${smId} ${release?.hash ?? version} ${argument.length} ${name}\n`)
+    .update(argument)
+    .update(caller ?? NO_BYTES)
+    .digest('base64');
 
 /**
  * `definition` is the version that will execute the call, and `argument` the output of its schema.
@@ -40,12 +56,10 @@ const codeOf = ({ release, version }: Definition): string | number => release?.h
 export const checkGroup = (
   machine: MachineEndpoint,
   definition: Definition,
-  { name, caller, argument: input }: KeyedCall,
+  { name, caller }: KeyedCall,
   argument: Uint8Array,
 ): void | Promise<void> => {
-  const routed = machine.shared.routedCalls.get(input);
-  const hasFinished = routed?.name === name && routed.caller === caller && routed.code === codeOf(definition);
-  return andThen(keyOf(machine, definition, { name, argument, caller }, hasFinished), (key) => {
+  return andThen(keyOf(machine, definition, { name, argument, caller }), (key) => {
     if (key === undefined) return;
     const groupOfCall = groupOfKey(key, definition.groups);
     const { groupIdx, smId } = machine.facts;
@@ -133,8 +147,6 @@ const derive = async (
     : checked;
   const derived = keyOf(machine, definition, { name, argument, caller });
   const key = (isThenable(derived) ? await derived : derived) as string;
-  if (typeof derived !== 'string')
-    machine.shared.routedCalls.set(input, { name, caller, code: codeOf(definition) });
   return { groupIdx: groupOfKey(key, definition.groups), key: shortKey(key) };
 };
 

@@ -48,3 +48,13 @@ test.each([
   const kept = given.filter((number) => number !== 70 && number !== 80);
   expect(await node.machine(Numbers, { key: 'one key' }).all()).toEqual([0, ...kept]);
 });
+
+test('only an input for which the function has not yet returned gets the time limit', async () => {
+  const node = await runAlone({ stateMachines: () => [new Numbers()], logger: { log() {} } });
+  const numbers = node.machine(Numbers);
+  await numbers.add(0);
+  const limits = jest.spyOn(TimeLimit.prototype, 'run');
+  for (const number of [1, 1, 2, 1]) await numbers.add(number);
+  expect(limits).toHaveBeenCalledTimes(2);
+  for (const _ of [1, 2]) await expect(numbers.add(70)).rejects.toMatchObject({ code: 'KEY_FAILED' });
+});
