@@ -138,7 +138,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   ): unknown {
     const database = withoutOptions(given);
     return this.#with(database, () => {
-      const store = new EntryStore(database, value);
+      const store = new EntryStore(database, value, clusterVersion);
       store.createTables();
       const execute = (): unknown =>
         this.#replica.execute(store, value, nowMs, instanceId, batchIndex, clusterVersion);

@@ -41,6 +41,33 @@ test('one more command in an entry costs three statements besides its own', () =
   expect(eleven.filter((sql) => sql.includes('sqlite_schema'))).toEqual([]);
 });
 
+test.each([
+  [undefined, 2],
+  [1, 4],
+])('under the cluster version %s, an idempotency key costs %i statements', (clusterVersion, count) => {
+  const log = begun();
+  let [number, instanceId] = [10, 10];
+  const run = (length, nowMs = 1) => {
+    const entry = log.entry(...Array(length).fill(edit));
+    const commands = entry.commands.map((each) => ({ ...each, idempotency: [`${++number}`, 'print'] }));
+    const [values, [context]] = log.encoded([{ ...entry, commands }]);
+    const contexts = [{ ...context, instanceId: ++instanceId, nowMs, clusterVersion }];
+    const statements = statementsOf(() => log.machine.executeBatch(values, contexts));
+    return statements.filter((sql) => sql.includes('gaios_rows')).length;
+  };
+  const bytes = () => log.replica.read(0, (store) => store.table('idempotency keys of subjects').get(''));
+  run(2, 1);
+  const perKey = bytes() / 2;
+  // Each is later than the first key, which therefore stays known as the oldest.
+  run(1, 1_000_000);
+  expect((run(11, 1_000_000) - run(1, 1_000_000)) / 10).toBe(count);
+  log.restart();
+  expect(bytes()).toBe(15 * perKey);
+  // The old keys expire within this entry.
+  run(5, 1e12);
+  expect(bytes()).toBe(5 * perKey);
+});
+
 test('after a batch, neither reads nor the next entry read the header again', () => {
   const log = begun();
   log.call(note);
