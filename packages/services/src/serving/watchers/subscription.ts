@@ -71,9 +71,12 @@ export class Subscription {
   after(number: number, last: number): Found {
     this.trim(FETCHED_BYTES_MAX, number);
     const page = new PageOfFeed();
-    for (const each of this.#events) {
+    const events = this.#events;
+    // From the end, since most of them have been fetched.
+    for (let at = events.findLastIndex((each) => each.number <= number) + 1; at < events.length; at++) {
+      const each = events[at]!;
       if (page.isFull) return page.end(each.number - 1, false);
-      if (each.number > number) page.add(each.number, each.event);
+      page.add(each.number, each.event);
     }
     return page.end(last, true);
   }
