@@ -114,7 +114,11 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
   ],
   BullMQ: [
     ['jobs/w4', 'rate', 0.4],
-    ['jobs/w50', 'rate', 1],
+    ['jobs/w50', 'rate', 2],
+  ],
+  Redis: [
+    ['jobs/set/c1000', 'rate', 1],
+    ['jobs/add/c1000', 'rate', 1],
   ],
   Restate: [
     ['http/c100', 'rate', 12],

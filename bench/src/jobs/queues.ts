@@ -18,19 +18,24 @@ export interface JobQueue {
   size(): Promise<number>;
 }
 
-interface BullMq {
+export interface BullMq {
   Queue: new (
     name: string,
     options: object,
   ) => {
     add(name: string, body: string): Promise<unknown>;
+    close(): Promise<void>;
     getJobCounts(): Promise<Record<string, number>>;
   };
   Worker: new (
     name: string,
     process: (job: { data: string }) => Promise<void>,
     options: object,
-  ) => { waitUntilReady(): Promise<unknown>; on(event: 'error', listener: (error: Error) => void): void };
+  ) => {
+    waitUntilReady(): Promise<unknown>;
+    close(): Promise<void>;
+    on(event: 'error', listener: (error: Error) => void): void;
+  };
 }
 
 /** Earlier releases have no `work`. */

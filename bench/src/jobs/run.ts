@@ -1,4 +1,4 @@
-/** `bench jobs`: jobs from `add` to a worker, in turns with BullMQ. */
+/** `bench jobs`: jobs from `add` to a worker, in turns with BullMQ. The plain writes of the recipes, in turns with Redis. */
 
 import { serverWithCallers, withCallers, type Callers } from '../clients/callers.ts';
 import type { Build } from '../harness/builds.ts';
@@ -11,6 +11,10 @@ import { startRedis } from '../peers/redis.ts';
 const PRODUCERS = 10;
 const all = [4, 50].map((workers) => ({ id: `jobs/w${workers}`, workers, clients: PRODUCERS }));
 type Row = (typeof all)[number];
+
+const allWrites = ['set', 'add'].map((work) => ({ id: `jobs/${work}/c1000`, work, clients: 1_000 }));
+type Write = (typeof allWrites)[number];
+const WRITERS: Callers = { program: new URL('writes-child.js', import.meta.url), start: {} };
 
 const callersOf = (row: Row): Callers => ({
   program: new URL('caller-child.js', import.meta.url),
@@ -27,6 +31,15 @@ const bullmqSide = (plan: Plan, packages: string, redis: string, callers: Caller
   },
 });
 
+const redisSide = (plan: Plan, packages: string, redis: string): Side<Write> => ({
+  name: 'Redis',
+  isPeer: true,
+  start: async () => {
+    const { servers, port } = await startRedis(redis, plan.folder, 2);
+    return withCallers(plan, servers, { ...WRITERS, start: { system: 'Redis', port, packages } });
+  },
+});
+
 /** Returns remarks. */
 export const runJobs = async (
   plan: Plan,
@@ -34,19 +47,23 @@ export const runJobs = async (
   comparisons: Comparisons,
 ): Promise<string[]> => {
   const rows = all.filter(({ id }) => plan.wants(id));
-  if (rows.length === 0) return [];
+  const writes = allWrites.filter(({ id }) => plan.wants(id));
+  if (rows.length + writes.length === 0) return [];
   const { bullmq, redis } = plan.peers;
   const hasPeer = bullmq !== undefined && redis !== undefined;
-  const remarks = hasPeer
-    ? [
-        `BullMQ ${packageVersion(bullmq, 'bullmq')}: one Redis ${programVersion(redis)} with appendfsync always.`,
-      ]
-    : leftOut(plan, 'BullMQ', ['bullmq', 'redis']);
   for (const row of rows) {
     const callers = callersOf(row);
     const sides = ownSides<Row>(builds, (build) => serverWithCallers(plan, build, callers));
     if (hasPeer) sides.push(bullmqSide(plan, bullmq, redis, callers));
     await compareInTurns(plan, [row], sides, comparisons);
   }
-  return remarks;
+  const writers = ownSides<Write>(builds, (build) => serverWithCallers(plan, build, WRITERS));
+  if (hasPeer) writers.push(redisSide(plan, bullmq, redis));
+  await compareInTurns(plan, writes, writers, comparisons);
+  if (!hasPeer) return leftOut(plan, 'BullMQ', ['bullmq', 'redis']);
+  const server = `Redis ${programVersion(redis)} with appendfsync always`;
+  return [
+    ...(rows.length > 0 ? [`BullMQ ${packageVersion(bullmq, 'bullmq')}: one ${server}.`] : []),
+    ...(writes.length > 0 ? [`${server}: two replicas, for which the primary does not wait.`] : []),
+  ];
 };

@@ -51,6 +51,8 @@ const titles: Readonly<Record<string, string>> = {
   'clients/watch/c1': 'from a write to its watcher, 1 caller',
   'jobs/w4': 'jobs, 4 workers',
   'jobs/w50': 'jobs, 50 workers',
+  'jobs/set/c1000': '`set` of a map, 1,000 in flight',
+  'jobs/add/c1000': '`add` of a queue, 1,000 in flight',
   'http/c100': 'commands over HTTP, 100 callers',
   'http/c1': 'commands over HTTP, 1 caller',
 };

@@ -10,8 +10,11 @@ const GROUPING = /(?<=(?:=>|[=([{,:?&|+!]|(?<![\w$.#])(?:return|if)) *)\(/g;
 
 /** Every loop needs a parenthesis, and every call a parenthesis or a template with a tag. Linear calls do not count. */
 export const callsNothing = (text: string): boolean =>
-  text.replaceAll(GROUPING, '[').replaceAll(LINEAR_FUNCTIONS, '[').replaceAll(LINEAR_METHODS, '[').lastIndexOf('(') <= 0 &&
-  !text.replaceAll(/(?:=>|\breturn)\s*`[^`]*`/g, '').includes('`');
+  text
+    .replaceAll(GROUPING, '[')
+    .replaceAll(LINEAR_FUNCTIONS, '[')
+    .replaceAll(LINEAR_METHODS, '[')
+    .lastIndexOf('(') <= 0 && !text.replaceAll(/(?:=>|\breturn)\s*`[^`]*`/g, '').includes('`');
 
 const ownFunctions = new WeakSet<object>();
 

@@ -77,11 +77,7 @@ test.each([
     'constructor() { super(); let self = this, add; add = this.command(below(self), () => 1); this.add = add; }',
     '',
   ],
-  [
-    'a subclass',
-    'add = this.command(below(this), () => 1);',
-    'add = this.command(z.int(), () => 1);',
-  ],
+  ['a subclass', 'add = this.command(below(this), () => 1);', 'add = this.command(z.int(), () => 1);'],
   [
     'the constructor of a subclass',
     'constructor() { super(); this.add = this.command(below(this), () => 1); }',
