@@ -13,7 +13,6 @@ export type Person = z.infer<typeof peopleSchema>[number];
 const PEOPLE_TABLE =
   'CREATE TABLE people (id INTEGER PRIMARY KEY, name TEXT, born TEXT, cents INTEGER) STRICT';
 const INSERT_PERSON = 'INSERT INTO people (name, born, cents) VALUES (?, ?, ?)';
-export const BORN_SINCE = 'SELECT count(*) FROM people WHERE date(born) >= ?';
 export const FIRST_PEOPLE = 'SELECT name, born, cents FROM people LIMIT ?';
 
 export const peopleOf = (scene: Scene, count = scene.size): Person[] =>
@@ -49,7 +48,6 @@ export class SqlitePeople extends StrictSqliteMachine {
   );
   first = this.view(z.int(), (count) => this.database.all(FIRST_PEOPLE, count));
   firstInReader = this.view(z.int(), (count) => this.database.all(FIRST_PEOPLE, count), { reader: true });
-  bornSince = this.view(z.string(), (day) => this.database.value<number>(BORN_SINCE, day));
 }
 
 export const peopleIn = {

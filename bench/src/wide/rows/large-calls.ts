@@ -1,4 +1,4 @@
-/** Single calls with much to do: large arguments and results, wrong arguments, and views that read a whole table. */
+/** Single calls with much to do: large arguments and results, wrong arguments, and large values in the state. */
 
 import { equal, match, ok } from 'node:assert/strict';
 import type { Serve } from '../bare.ts';
@@ -7,7 +7,6 @@ import { interfaces, type Interface } from '../interfaces.ts';
 import {
   addPeople,
   barePeople,
-  BORN_SINCE,
   FIRST_PEOPLE,
   peopleIn,
   peopleOf,
@@ -76,17 +75,6 @@ const largeResults = (member: 'first' | 'firstInReader'): Feature => ({
   bare: bareQuery(FIRST_PEOPLE),
 });
 
-const dates: Feature = {
-  itemOfCall: 'row',
-  member: 'bornSince',
-  argumentOf: (scene) => `${1900 + scene.below(50)}-01-01`,
-  open: async (scene, via) => ({
-    call: (await openPeople(scene, via, 'sqlite', scene.size)).call,
-    check: (results) => results.forEach((count) => equal(count, scene.size)),
-  }),
-  bare: bareQuery(BORN_SINCE),
-};
-
 const wrongRows: Feature = {
   itemOfCall: 'row',
   member: 'add',
@@ -141,7 +129,6 @@ export const rows: Row[] = [
     sizes: { handle: 1_000, client: 1_000, http: 1_000, command: 1_000 },
   }),
   callRows({ ...largeResults('firstInReader'), id: 'result/reader', sizes: { handle: 1_000 } }),
-  callRows({ ...dates, id: 'view/dates', sizes: { handle: 2_000 } }),
   callRows({ ...wrongRows, id: 'refusal', sizes: { handle: 2_000, client: 2_000, http: 2_000 } }),
   callRows({ ...oneByte, id: 'command/one-byte', sizes: { handle: 800 } }),
 ].flat();
