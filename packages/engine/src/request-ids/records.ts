@@ -123,29 +123,31 @@ export const readRecord = (bucket: Uint8Array, start: number, clientId: string):
 export const eraseResults = (bucket: Uint8Array, end: number, upTo: number): number => {
   const [numbers, bytes] = [new Cursor(bucket, 0), new Cursor(bucket, 0)];
   let to = 0;
-  const move = (from: number, until: number): void => {
-    while (from < until) bucket[to++] = bucket[from++]!;
-  };
   while (bytes.at < end) {
-    const [from, start, resultsAt] = [bytes.at, to, u16(bucket, bytes.at + RESULTS_AT)];
-    move(from, (bytes.at += resultsAt));
+    const start = to;
+    const resultsAt = u16(bucket, bytes.at + RESULTS_AT);
+    to = move(bucket, to, bytes.at, (bytes.at += resultsAt));
     numbers.at = start + ID_AT + bucket[start + ID_LENGTH_AT]!;
-    numbers.read();
+    numbers.skip();
     while (numbers.at < start + resultsAt) {
-      numbers.read();
-      numbers.read();
-      const instanceId = numbers.read();
-      numbers.read();
+      const instanceId = numbers.skip().skip().read();
+      numbers.skip();
       const at = bytes.at;
       const length = bytes.read();
       bytes.at += length;
-      if (instanceId > upTo || length === 1) move(at, bytes.at);
+      if (instanceId > upTo || length === 1) to = move(bucket, to, at, bytes.at);
       else bucket[to++] = 0;
     }
     writeFixed(bucket, start, 4, to - start);
   }
   bucket.fill(0, to, end);
   return to;
+};
+
+/** Returns the end of the moved bytes. */
+const move = (bytes: Uint8Array, to: number, from: number, until: number): number => {
+  if (to !== from) bytes.copyWithin(to, from, until);
+  return to + until - from;
 };
 
 const writeFixed = (bytes: Uint8Array, at: number, length: number, value: number): void => {
@@ -169,6 +171,11 @@ class Cursor {
       value += (byte & 0x7f) * weight;
     }
     return value;
+  }
+
+  skip(): this {
+    while (this.#bytes[this.at++]! >= 0x80);
+    return this;
   }
 
   write(value: number): this {
