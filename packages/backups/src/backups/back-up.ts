@@ -218,10 +218,10 @@ class Copier {
       const identified = await fromSource(() => identify(groupIdx, chosen, open.sealed));
       const { manifest } = identified;
       if (directory !== undefined && !this.#fits(cutGroup, manifest, directory)) return undefined;
-      const framework: Uint8Array[] = [];
+      let framework = new Uint8Array(0);
       for (const file of manifest.files) {
         const path = join(String(groupIdx), chosen.id, machineFolder(file.smId), file.path);
-        const kept = file.smId === FRAMEWORK_SM_ID ? framework : undefined;
+        const kept = file.smId === FRAMEWORK_SM_ID ? (framework = new Uint8Array(file.size)) : undefined;
         await this.#writer.put(path, file.size, this.#verified(open, chosen, file, kept));
       }
       const copy = root && join(root, String(groupIdx), chosen.id);
@@ -234,7 +234,7 @@ class Copier {
         if (damage !== undefined) throw damaged(chosen, `${damage.path} cannot be loaded: ${damage.why}`);
         // The reason names users' keys, and this error may get into the status and the log.
         if (undecodable?.isOfRecipe === true) throw damaged(chosen, `${undecodable.path} ${HAS_UNDECODABLE}`);
-        const group = oldGroup(manifest, Buffer.concat(framework));
+        const group = oldGroup(manifest, framework);
         return { identified, group, directory: directoryOf(group) };
       });
     } finally {
@@ -263,14 +263,17 @@ class Copier {
     open: OpenCheckpoint,
     chosen: Chosen,
     file: ManifestFile,
-    kept: Uint8Array[] | undefined,
+    kept: Uint8Array | undefined,
   ): AsyncGenerator<Uint8Array> {
     const hash = createHash('sha256');
+    let at = 0;
     try {
       for await (const piece of open.read(file)) {
         this.#signal.throwIfAborted();
         hash.update(piece);
-        kept?.push(Buffer.from(piece));
+        // A file that is longer than its manifest says fails by its hash.
+        if (at + piece.length <= file.size) kept?.set(piece, at);
+        at += piece.length;
         this.#bytes += piece.length;
         this.#onBytes?.(piece.length);
         yield piece;

@@ -3,6 +3,7 @@
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';
 import { isSuspect } from '../execution/condition.ts';
+import { sleep } from '../util/sleep.ts';
 import type { CheckpointChecks } from './checks.ts';
 import type { GroupCleaning } from './cleaning.ts';
 import type { CheckpointCreation } from './creation.ts';
@@ -35,8 +36,10 @@ export class GroupPurge {
   /** Makes a checkpoint of the present state. Also rejects as making and checking any checkpoint do. */
   async checkpoint(): Promise<StoredCheckpoint> {
     const { creation, checks } = this.#parts;
-    const { groupIdx, condition } = this.#group;
+    const { groupIdx, condition, requestIds } = this.#group;
     creation.checkOffered();
+    // The checkpoint would do all of that in one turn.
+    while (requestIds.eraseMore()) await sleep(this.#shared.clock, 0);
     // The log and the older checkpoints may be all that can mend it.
     if (isSuspect(condition.now) || this.#shared.store.differsAt(groupIdx) > 0)
       throw new GaiosError('REPLICA_DIFFERS', undefined, { facts: { groupIdx } });

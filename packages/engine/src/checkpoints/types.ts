@@ -102,6 +102,7 @@ export interface CheckpointedGroup {
   readonly condition: ReplicaCondition;
   readonly audit: GroupAudit;
   readonly installations: Installations;
+  readonly requestIds: { eraseMore(): boolean };
   readonly durability: Pick<DurabilityQueue, 'wait'>;
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly state: { readonly state: GroupState };

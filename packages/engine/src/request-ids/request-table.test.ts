@@ -147,6 +147,24 @@ test('a purge erases results, and no request', () => {
   expect(Buffer.concat(log.table.silentState().buckets).includes(Buffer.alloc(8, 77))).toBe(false);
 });
 
+test('a large table is erased in steps, and shows no erased result between them', () => {
+  const logs = [new Log(), new Log()];
+  for (const log of logs) {
+    log.crowd(2 * CLIENTS_MAX, new Uint8Array(1_000).fill(77));
+    log.crowd(2 * CLIENTS_MAX, new Uint8Array(1_000).fill(77));
+    log.table.eraseSilent(Infinity);
+  }
+  const [stepped, asked] = logs;
+  let steps = 0;
+  while (stepped.table.eraseMore()) steps++;
+  expect(steps).toBeGreaterThan(2);
+  for (let other = 0; other < 100; other++)
+    expect(asked.find(`other ${other}`)).toMatchObject({ number: 1, result: undefined });
+  expect(asked.table.eraseMore()).toBe(true);
+  const [one, other] = logs.map(({ table }) => Buffer.concat(table.silentState().buckets));
+  expect([one.equals(other), one.includes(Buffer.alloc(8, 77))]).toEqual([true, false]);
+});
+
 const bytesOf = (buckets: readonly Uint8Array[]) => Buffer.concat(buckets).toString('base64');
 
 test('a state stays as it is while the table changes', () => {

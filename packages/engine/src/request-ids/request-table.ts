@@ -98,6 +98,11 @@ export class RequestTable {
     this.#silent?.erase(upTo);
   }
 
+  /** Does a step of the work that `eraseSilent` has left. Returns whether any is left still. */
+  eraseMore(): boolean {
+    return this.#silent?.eraseMore() === true;
+  }
+
   silentState(): SilentState | undefined {
     return this.#silent?.state();
   }

@@ -30,6 +30,8 @@ const RESULTS_BYTES_MAX = 128 * 1024 * 1024;
 const SHARE_OF_ROOM = 1 / 1024;
 /** Part of the stored format, like `bucketOf`. With a million clients, a search reads some 5 kB. */
 const BUCKETS = 8_192;
+/** Erasing the results in this much takes a few milliseconds. */
+const ERASE_STEP_BYTES = 1024 * 1024;
 
 export interface SilentState {
   /** Of the hash function. */
@@ -63,6 +65,9 @@ export class SilentClients {
   readonly #ends: Uint32Array;
   /** 1: a checkpoint may still read the bucket up to its end. */
   readonly #isFrozen = new Uint8Array(BUCKETS).fill(1);
+  /** 1: the bucket still has the results up to `#erasesUpTo`, which go before anybody sees it. */
+  readonly #isUnerased = new Uint8Array(BUCKETS);
+  #erasesUpTo = 0;
   #size: number;
   #resultBytes: number;
   /** The clientId that was looked for last, as UTF-8. */
@@ -138,20 +143,38 @@ export class SilentClients {
     }
   }
 
-  /** Drops the results of the instances up to this one. */
+  /** Drops the results of the instances up to this one. A large table leaves most of that work to `eraseMore`. */
   erase(upTo: number): void {
-    for (const [index, end] of this.#ends.entries()) {
-      if (end === 0) continue;
-      this.#ends[index] = eraseResults(this.#toChange(index), end, upTo);
-      this.#resultBytes -= end - this.#ends[index];
+    while (this.eraseMore());
+    this.#isUnerased.fill(1);
+    this.#erasesUpTo = upTo;
+    this.eraseMore();
+  }
+
+  /** Does a step of the work that `erase` has left. Returns whether any is left still. */
+  eraseMore(): boolean {
+    let index = this.#isUnerased.indexOf(1);
+    for (let bytes = 0; index >= 0 && bytes < ERASE_STEP_BYTES; index = this.#isUnerased.indexOf(1, index)) {
+      bytes += this.#ends[index]!;
+      this.#eraseIn(index);
     }
+    return index >= 0;
   }
 
   /** The result stays as it is while the table changes. */
   state(): SilentState {
+    while (this.eraseMore());
     this.#isFrozen.fill(1);
     const buckets = this.#buckets.map((bucket, index) => bucket.subarray(0, this.#ends[index]));
     return { seed: this.#seed, clockMs: this.#clockMs, tickMs: this.#tickMs, buckets };
+  }
+
+  #eraseIn(index: number): void {
+    const end = this.#isUnerased[index] === 1 ? this.#ends[index]! : 0;
+    this.#isUnerased[index] = 0;
+    if (end === 0) return;
+    this.#ends[index] = eraseResults(this.#toChange(index), end, this.#erasesUpTo);
+    this.#resultBytes -= end - this.#ends[index];
   }
 
   #shortened(row: Row): Row {
@@ -173,7 +196,7 @@ export class SilentClients {
     this.#resultBytes += sign * resultBytesAt(bucket, at);
   }
 
-  /** Also sets `#id`. Callers choose the ids, but do not know the seed, so they cannot aim at one bucket. */
+  /** Also sets `#id`, and erases what is due in the bucket. Callers choose the ids, but do not know the seed, so they cannot aim at one bucket. */
   #bucketOf(clientId: string): number {
     this.#idLength = this.#id.write(clientId);
     let hash = this.#seed;
@@ -181,7 +204,9 @@ export class SilentClients {
       hash = Math.imul(hash ^ this.#id[at]!, 0x9e37_79b1);
       hash ^= hash >>> 15;
     }
-    return (Math.imul(hash, 0x85eb_ca6b) >>> 16) % BUCKETS;
+    const index = (Math.imul(hash, 0x85eb_ca6b) >>> 16) % BUCKETS;
+    this.#eraseIn(index);
+    return index;
   }
 
   #indexIn(index: number): number {
