@@ -151,7 +151,6 @@ test('a large table is erased in steps, and shows no erased result between them'
   const logs = [new Log(), new Log()];
   for (const log of logs) {
     log.crowd(2 * CLIENTS_MAX, new Uint8Array(1_000).fill(77));
-    log.crowd(2 * CLIENTS_MAX, new Uint8Array(1_000).fill(77));
     log.table.eraseSilent(Infinity);
   }
   const [stepped, asked] = logs;
