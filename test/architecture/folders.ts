@@ -223,7 +223,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     console: ['api', 'health'],
     'admin/access': ['api', 'admin'],
     top: [],
-    'admin/groups': ['admin'],
+    'admin/groups': ['api', 'admin'],
     'admin/inspect': ['admin'],
     'admin/slots': ['admin'],
     admin: [

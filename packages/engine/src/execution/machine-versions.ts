@@ -8,8 +8,7 @@ import { NONE } from '@gaios/core';
 import { isThenable, migrationsOf } from '@gaios/sm-base/internal';
 import { declarationOf, mismatchOf, type Declarations, type Mismatch } from './declarations.ts';
 import type { ExecutorParts } from './types.ts';
-import type { Stalls } from './stalls.ts';
-import { type StallPoint } from './stalls.ts';
+import type { StallPoint, Stalls } from './stalls.ts';
 
 interface VersionsParts {
   readonly groupIdx: number;

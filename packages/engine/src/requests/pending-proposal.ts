@@ -1,7 +1,6 @@
 /** One call of `propose` or `batchPropose`: what the caller has asked for, and how far the call has got. */
 
-import type { GaiosError } from '@gaios/sm-base';
-import { PROPOSAL_OVERHEAD_BYTES, type SMCtx } from '@gaios/sm-base';
+import { PROPOSAL_OVERHEAD_BYTES, type GaiosError, type SMCtx } from '@gaios/sm-base';
 import type { ProposalRequest } from '@gaios/core';
 import type { ProposeOptions, ProposeResult } from '../api/types.ts';
 import type { Confirmation } from './confirmation.ts';

@@ -2,8 +2,7 @@
 
 import type { TransportHandlers } from '@gaios/sm-base';
 import { kindOf } from '../close-codes.ts';
-import type { Connection } from '../connection.ts';
-import { type Closed } from '../connection.ts';
+import type { Closed, Connection } from '../connection.ts';
 import type { LinkObserver } from '../link.ts';
 import type { TransportPorts } from '../options.ts';
 

@@ -3,8 +3,7 @@
 import type { Clock } from '@gaios/sm-base';
 import type { Timer } from '@gaios/sm-base';
 import type { Connection } from '../connection.ts';
-import type { Credentials } from '../credentials.ts';
-import { plainTextEnded } from '../credentials.ts';
+import { plainTextEnded, type Credentials } from '../credentials.ts';
 import type { TransportTuning } from '../options.ts';
 import type { Peer } from '../peer.ts';
 import type { Renewals } from '../renewals.ts';
