@@ -93,6 +93,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     runtime: [
       'util',
       'api',
+      'adapters',
       'context',
       'links',
       'driver',

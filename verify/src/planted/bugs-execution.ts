@@ -65,7 +65,7 @@ export const executionBugs = {
     probe('copiedValues'),
     {
       file: engine('runtime/own-values'),
-      find: '= Buffer.from(value);',
+      find: '= allocateUnsafe(value.length);',
       replace: '= value;',
     },
   ),

@@ -12,14 +12,17 @@ const ALIGNMENT = 8;
 const uncleared = (size: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(size).buffer);
 
 let pool = uncleared(POOL_BYTES);
+/** Kept, because V8 does not inline the getter. */
+let poolBuffer = pool.buffer;
 let used = POOL_BYTES;
 
 /** Returns where `size` bytes begin in `pool`. There must be no more than half of it. */
 const reserve = (size: number): number => {
   if (used + size > POOL_BYTES) {
     pool = uncleared(POOL_BYTES);
+    poolBuffer = pool.buffer;
     // To transfer one value to another thread would take all others away from this one.
-    markAsUntransferable(pool.buffer);
+    markAsUntransferable(poolBuffer);
     used = 0;
   }
   const at = used;
@@ -34,7 +37,7 @@ export const allocateUnsafe = (size: number): Uint8Array => {
     return new Uint8Array(buffer, byteOffset, size);
   }
   const at = reserve(size);
-  return new Uint8Array(pool.buffer, at, size);
+  return new Uint8Array(poolBuffer, at, size);
 };
 
 /** Passes a copy of `bytes` to `read`, as a part of a larger array. */

@@ -47,9 +47,15 @@ export const confirmedIfMixed = (
   peers: Peers,
   call: ProposeCall,
 ): Promise<unknown> | undefined => {
-  if (!call.requests.some(({ smId }) => usesSqlite(group.machines.get(smId % SM_IDS)))) return undefined;
+  for (const { smId } of call.requests)
+    if (usesSqlite(group.machines.get(smId % SM_IDS)))
+      return mayDiffer(group, peers) ? confirmed(group, call) : undefined;
+  return undefined;
+};
+
+const confirmed = (group: Group, call: ProposeCall): Promise<unknown> | undefined => {
   // Only the proposer has an `SMCtx`, so its result may rightly differ.
-  if (!mayDiffer(group, peers) || call.contexts.some((context) => context !== undefined)) return undefined;
+  if (call.contexts.some((context) => context !== undefined)) return undefined;
   const requests = call.requests.map((request) => wrapValue({ ...unwrapRequest(request), toConfirm: true }));
   const options = { ...call.options, timeoutMs: call.options.timeoutMs ?? group.tuning.timeoutMs };
   return group.audit.confirmations

@@ -3,13 +3,14 @@
  * too large or as no bytes, is returned as it is.
  */
 
+import { allocateUnsafe } from '../adapters/memory.ts';
 import { isBytes } from '../requests/validate-proposal.ts';
 
 export const ownValue = (value: Uint8Array, bytesMax: number): Uint8Array => {
   if (!isBytes(value) || value.length > bytesMax) return value;
-  // A small Buffer comes from a pool, which is faster than memory of its own.
-  const { buffer, byteOffset, length } = Buffer.from(value);
-  return new Uint8Array(buffer, byteOffset, length);
+  const copy = allocateUnsafe(value.length);
+  copy.set(value);
+  return copy;
 };
 
 export const ownValues = (values: readonly Uint8Array[], bytesMax: number): readonly Uint8Array[] => {

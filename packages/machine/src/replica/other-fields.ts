@@ -48,7 +48,10 @@ export class OtherFields {
     this.#used = undefined;
     if (this.#seen.size > 0) this.#seen.clear();
     let changed: string | undefined;
-    for (const [name, undo] of used.toReversed()) if (undo()) changed = name;
+    for (let last = used.pop(); last !== undefined; last = used.pop()) {
+      const [name, undo] = last;
+      if (undo()) changed = name;
+    }
     const names = Object.keys(this.#machine);
     if (names.length === this.#names.length) return changed;
     const added = names.filter((name) => !this.#names.includes(name));

@@ -26,7 +26,10 @@ export class Steps {
 
   /** Call for each value. If the entry is lost, a later value proposes it again. */
   record(group: MigratedGroup, smId: number): void {
-    if (entryFor(group, smId) === undefined) return;
+    if (entryFor(group, smId) !== undefined) this.#propose(group, smId);
+  }
+
+  #propose(group: MigratedGroup, smId: number): void {
     const key = `${group.groupIdx}/${smId}`;
     if (this.#recording.has(key) || group.refusal(true) !== undefined) return;
     const ended = (): void => void this.#recording.delete(key);

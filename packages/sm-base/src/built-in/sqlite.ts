@@ -3,4 +3,4 @@
 export const USES_SQLITE: unique symbol = Symbol.for('gaios.usesSqlite');
 
 export const usesSqlite = (machine: object | undefined): boolean =>
-  machine !== undefined && Reflect.get(machine, USES_SQLITE) === true;
+  machine !== undefined && USES_SQLITE in machine && machine[USES_SQLITE] === true;
