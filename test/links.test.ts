@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
+import { REDIRECTS } from '../site/.vitepress/redirects.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const NOT_OURS = new Set(['.git', 'node_modules', 'dist', 'data', 'coverage']);
@@ -51,6 +52,12 @@ test('a missing page and a missing heading are found', () => {
 
 test.each(files.filter((path) => path.endsWith('.md')))('the links of %s lead somewhere', (page) => {
   expect(brokenLinks(page, read(page))).toEqual([]);
+});
+
+test('the site redirects only from pages that are gone, and to places that exist', () => {
+  expect(Object.keys(REDIRECTS).filter((page) => files.includes(`docs/${page}.md`))).toEqual([]);
+  const links = Object.values(REDIRECTS).map((place) => `[moved](${place.replace(/#|$/, '.md$&')})`);
+  expect(brokenLinks('docs/README.md', links.join())).toEqual([]);
 });
 
 test('no link of the installed package leads out of it', () => {

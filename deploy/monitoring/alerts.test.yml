@@ -369,7 +369,7 @@ tests:
               summary: 'Proposals of bad take more than a second.'
               description: >-
                 The lines "a proposal was slow" in the log of the node say where they wait; see "Slow
-                proposals" in docs/monitoring.md.
+                proposals" in docs/operating.md.
 
   - name: GaiosSlowReads
     interval: 1m

@@ -1,6 +1,5 @@
 /** The pages of options and of tuning. */
 import { amountOf } from '../../packages/cli/dist/server/tuning-help.js';
-import { subjectsOf } from './declarations.mjs';
 import { code, linked, page, table } from './markdown.mjs';
 
 export const optionsPage = (declarations) =>
@@ -25,12 +24,8 @@ const numbersOf = (name, { unit, large, min, max, default: usual }) => [
   `${amountOf(min, unit)} ${max >= NO_LIMIT ? 'or more' : `to ${amountOf(max, unit)}`}`,
 ];
 
-export const tuningPage = (declarations, rows) => {
-  const isCommon = (name) => rows[name].whenToChange !== undefined;
-  const names = Object.keys(rows);
-  const rowOf = (name) => [...numbersOf(name, rows[name]), rows[name].reason];
-  const head = ['name', 'default', 'range', 'meaning'];
-  return page(
+export const tuningPage = (rows) =>
+  page(
     'Tuning',
     `The defaults suit a cluster in one region. Change a number only when you see the problem that its row describes.
 
@@ -45,16 +40,11 @@ gaios serve machines.js --config gaios.yaml --tuning-election-timeout-ms 3s --tu
 In code, write plain numbers: milliseconds, bytes or counts. Flags and files also take units. A default in parentheses
 applies with \`largeValueMode\`. A change takes effect when you restart the node; for heartbeats,
 [mind the order](../operating.md#heartbeats).`,
-    '## What you may need',
     table(
-      [...head, 'when to change it'],
-      names.filter(isCommon).map((name) => [...rowOf(name), rows[name].whenToChange]),
+      ['name', 'default', 'range', 'meaning', 'when to change it'],
+      Object.entries(rows)
+        .filter(([, row]) => row.whenToChange !== undefined)
+        .map(([name, row]) => [...numbersOf(name, row), row.reason, row.whenToChange]),
     ),
-    '## The rest',
-    'You should not need these. They exist for tests, benchmarks and unusual workloads.',
-    subjectsOf(
-      declarations.sourceOf('optionRows'),
-      names.filter((name) => !isCommon(name)),
-    ).map(([subject, rest]) => [`### ${subject}`, table(head, rest.map(rowOf))]),
+    'The other numbers exist for tests, benchmarks and unusual workloads. `gaios serve --help-tuning` lists them, with their defaults and meanings.',
   );
-};

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitepress';
 import { root, sections } from './contents.js';
 import { asInRepository, FRONT, linkedFiles, slugify } from './markdown.js';
+import { writeRedirects } from './redirects.js';
 
 const { description } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 
@@ -68,5 +69,6 @@ export default defineConfig({
     for (const page of pages) cpSync(join(root, page), join(outDir, page));
     for (const file of linkedFiles) cpSync(join(root, file), join(outDir, `${file}.txt`));
     writeFileSync(join(outDir, 'llms.txt'), llmsText());
+    writeRedirects(outDir);
   },
 });

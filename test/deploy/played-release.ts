@@ -57,9 +57,9 @@ const isHeld = ({ container, process }: Pod): boolean =>
   container.name === 'maintenance' && process.out.includes('waits');
 export const isReady = ({ readySinceMs }: Pod): boolean => readySinceMs !== undefined;
 
-const BLOCKS = codeBlocks('docs/kubernetes.md', 'sh');
+const BLOCKS = codeBlocks('deploy/helm/gaios/README.md', 'sh');
 
-/** Runs the first block of the manual that contains this text, with the reader's own words in place of an example. */
+/** Runs the first block of the chart's README that contains this text, with the reader's own words in place of an example. */
 export const follow = async (text: string, example = '', own = ''): Promise<void> => {
   const block = BLOCKS.find((each) => each.includes(text))!.replace(example, own);
   const doomed: string[] = [];

@@ -9,7 +9,7 @@ import { Images, type Container } from './images.ts';
 import { command, lazy, scratch } from './installation.ts';
 import type { Project } from './project.ts';
 
-export const DEPLOYING = 'docs/kubernetes.md';
+const DEPLOYING = 'docs/kubernetes.md';
 
 /** The images have Node.js 26, whose npm obeys `allowScripts`. */
 export const images = lazy(() =>

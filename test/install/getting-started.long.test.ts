@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { needs } from '../support/needs.ts';
-import { containerOf, DEPLOYING, expectWallet, FOR_IMAGES } from './containers.ts';
+import { containerOf, expectWallet, FOR_IMAGES } from './containers.ts';
 import { followGuide } from './guide.ts';
 import { command, env, fromArchive, LONG_MS, scratch } from './installation.ts';
 import { Project } from './project.ts';
@@ -17,7 +17,7 @@ needs(...FOR_IMAGES)(
     await followGuide(project);
 
     const container = await containerOf('docker build --build-arg', project);
-    const [, module] = /module=(\S+)/.exec(command(DEPLOYING, '--set module='))!;
+    const [, module] = /module=(\S+)/.exec(command('deploy/helm/gaios/README.md', '--set module='))!;
     await container.start(['serve', module, '--check']).prints(/are valid[^]*release: /);
     await expectWallet(container);
   },

@@ -20,7 +20,7 @@ import {
 } from './project.ts';
 
 export const LONG_MS = 900_000;
-export const INSTALLING = 'docs/installing.md';
+export const INSTALLING = 'docs/server.md';
 
 export let scratch: string;
 export let env: NodeJS.ProcessEnv;
@@ -45,6 +45,10 @@ export const lazy = <T>(make: () => Promise<T>): (() => Promise<T>) => {
   let made: Promise<T> | undefined;
   return () => (made ??= make());
 };
+
+/** The manual's programs that start a node themselves. */
+export const embeddingPrograms = (): string[] =>
+  codeBlocks('docs/server.md', 'js').filter((block) => block.includes('Node.run('));
 
 /** The line of a shell block that contains the words, with this run's folders in the place of the examples. */
 export const command = (file: string, words: string): string => {

@@ -1,17 +1,15 @@
-/** The programs of the README and of docs/embedding.md in an installed project, as they are and as bundles. */
+/** The programs of the README and of docs/server.md in an installed project, as they are and as bundles. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { freeDevPort } from '../support/ports.ts';
-import { command, failureOf, fromArchive, INSTALLING, LONG_MS, scratch } from './installation.ts';
+import { command, embeddingPrograms, failureOf, fromArchive, INSTALLING, LONG_MS, scratch } from './installation.ts';
 import { threeNodes } from './programs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 
-const EMBEDDING = 'docs/embedding.md';
-
 /** The class of the README, and the programs that run it. */
-const embedded = (): string[] => [codeBlocks('README.md', 'js')[1], ...codeBlocks(EMBEDDING, 'js')];
+const embedded = (): string[] => [codeBlocks('README.md', 'js')[1], ...embeddingPrograms()];
 
 test(
   'a program that embeds its node runs alone, and then three times',

@@ -1,10 +1,10 @@
-/** The table "What works" of docs/installing.md, with the real tools and their defaults. */
+/** The table "What works" of docs/server.md, with the real tools and their defaults. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { needsCompiler } from '../../scripts/workspace.mjs';
-import { archive, command, env, install, INSTALLING, lazy, LONG_MS, scratch } from './installation.ts';
+import { archive, command, embeddingPrograms, env, install, INSTALLING, lazy, LONG_MS, scratch } from './installation.ts';
 import { nestApplication, threeNodes, typeScriptServer } from './programs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 
@@ -37,7 +37,7 @@ test.each([
     const moved = await freePorts();
     project.write('package.json', '{ "type": "module" }');
     project.write('seats.mjs', codeBlocks('README.md', 'js')[1]);
-    project.write('main.mjs', moved(codeBlocks('docs/embedding.md', 'js')[0]));
+    project.write('main.mjs', moved(embeddingPrograms()[0]));
     project.write('three.mjs', moved(threeNodes('gaios/sqlite')));
     await project.run(`${await installing(row)} zod`);
     expect(await project.run(`${node} main.mjs`)).toBe('98 98\n');

@@ -1,5 +1,5 @@
 /**
- * The Deployment and the chart of docs/kubernetes.md under the real API server and controllers (scenarios.mjs). All of it
+ * The Deployment of docs/kubernetes.md and the chart under the real API server and controllers (scenarios.mjs). All of it
  * runs in a network namespace without a route out. Only the installation of Express needs the npm registry.
  */
 

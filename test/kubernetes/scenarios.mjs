@@ -1,4 +1,4 @@
-/** Follows docs/kubernetes.md. It works in a folder that kubernetes.long.test.ts has prepared, and its argument names the scenario. */
+/** Follows docs/kubernetes.md and the chart's README. It works in a folder that kubernetes.long.test.ts has prepared, and its argument names the scenario. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -13,10 +13,9 @@ const kubelet = new Kubelet();
 
 /** The lines of the guide's shell block that has these words. */
 const guide = (words) =>
-  Array.from(
-    readFileSync(`${root}docs/kubernetes.md`, 'utf8').matchAll(/^```sh\n(.*?)\n```/gms),
-    (match) => match[1],
-  )
+  ['docs/kubernetes.md', 'deploy/helm/gaios/README.md']
+    .flatMap((page) => [...readFileSync(root + page, 'utf8').matchAll(/^```sh\n(.*?)\n```/gms)])
+    .map((match) => match[1])
     .find((block) => block.includes(words))
     .split('\n');
 

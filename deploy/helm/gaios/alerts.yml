@@ -1,4 +1,4 @@
-# Alert rules for Prometheus (docs/monitoring.md). The thresholds suit the default tuning within one region.
+# Alert rules for Prometheus (docs/operating.md). The thresholds suit the default tuning within one region.
 # A cluster is told from others by `job` and `namespace`. What concerns all its nodes gives one alert.
 groups:
   - name: gaios
@@ -189,7 +189,7 @@ groups:
           summary: 'Proposals of {{ $labels.instance }} take more than a second.'
           description: >-
             The lines "a proposal was slow" in the log of the node say where they wait; see "Slow proposals"
-            in docs/monitoring.md.
+            in docs/operating.md.
 
       - alert: GaiosSlowReads
         expr: histogram_quantile(0.99, rate(gaios_read_seconds_bucket[5m])) > 0.5

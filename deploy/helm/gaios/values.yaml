@@ -22,7 +22,7 @@ autopilot:
   # spread: a pod runs its share of the groups. everywhere: it runs all of them. Default: spread.
   # placement: everywhere
 
-# The number of pods: see docs/kubernetes.md, "Scaling".
+# The number of pods: see deploy/helm/gaios/README.md, "Scaling".
 replicas: 3
 # The number of pods that bootstrap the cluster. Never change it afterwards.
 initialReplicas: 3
@@ -54,7 +54,7 @@ clients:
     # Whether clients need a certificate that the Secret's ca.crt has signed.
     requireCertificate: false
 
-# Backups on a schedule: see docs/kubernetes.md, "Backups".
+# Backups on a schedule: see deploy/helm/gaios/README.md, "Backups".
 backups:
   # s3://bucket/prefix, or a path in one of extraVolumeMounts. Empty: the nodes make no backups.
   to: ''
@@ -82,10 +82,10 @@ s3:
   # Default: Amazon S3 in the region.
   endpoint: ''
 
-# The ordinals of the pods that are to wait before their server starts: see docs/kubernetes.md, "Maintenance".
+# The ordinals of the pods that are to wait before their server starts: see deploy/helm/gaios/README.md, "Maintenance".
 maintenance: []
 
-# Fills empty volumes from a backup. No server starts while this is set: see docs/kubernetes.md, "Restore a backup".
+# Fills empty volumes from a backup. No server starts while this is set: see deploy/helm/gaios/README.md, "Restore a backup".
 restore:
   # An s3:// address, or a path in one of extraVolumeMounts.
   from: ''

@@ -1,4 +1,4 @@
-/** Parses a point in time as people type it (docs/point-in-time.md, "Times"). */
+/** Parses a point in time as people type it (docs/backups.md, "Times"). */
 
 import { InvalidArgumentError } from 'commander';
 import { quantity } from '@gaios/operations/client/internal';

@@ -1,4 +1,4 @@
-/** The page of the console (docs/console.md). `pnpm console` bundles it into packages/operations. */
+/** The page of the console (docs/operating.md). `pnpm console` bundles it into packages/operations. */
 
 import { render } from 'preact';
 import { App } from './app.tsx';

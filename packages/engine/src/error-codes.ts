@@ -130,7 +130,7 @@ export const errorCodes = {
    * state that the cluster had.
    *
    * What to do: Use another node, and stop any deployment. `gaios status` names the cause (docs/forks.md,
-   * "What to do"). For a restore, choose another time (docs/point-in-time.md, "The replay checks itself").
+   * "What to do"). For a restore, choose another time (docs/backups.md, "The replay checks itself").
    */
   REPLICA_DIFFERS: 'the state of this replica differs from that of the majority',
 

@@ -1,5 +1,5 @@
 /**
- * Calls of machines that a node passes to one that runs their group (docs/scaling.md). The bodies are encoded and
+ * Calls of machines that a node passes to one that runs their group (docs/membership.md). The bodies are encoded and
  * checked by packages/services/src/machines/forward-codec.ts.
  */
 

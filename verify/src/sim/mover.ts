@@ -1,6 +1,6 @@
 /**
  * Moves replicas between the nodes of group 0, with the requests that `gaios rebalance` and `gaios drain` make
- * (docs/scaling.md). Like these commands, it repeats a request at one node after the other until the group has its
+ * (docs/membership.md). Like these commands, it repeats a request at one node after the other until the group has its
  * voters. A new move of a group interrupts the one under way.
  */
 

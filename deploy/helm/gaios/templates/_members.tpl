@@ -46,7 +46,7 @@
 {{- $wasOn := contains `"GAIOS_DISCOVER"` (toJson .template.spec.containers) -}}
 {{- $isOn := not (empty (include "gaios.autopilot" $)) -}}
 {{- if and $wasOn (not $isOn) (not $.Values.nodeIds) -}}
-{{- fail "this release has the autopilot, which has chosen the ids of the nodes. Keep autopilot.enabled=true, or list the id of each pod in nodeIds (docs/kubernetes.md, \"Turn the autopilot off\")" -}}
+{{- fail "this release has the autopilot, which has chosen the ids of the nodes. Keep autopilot.enabled=true, or list the id of each pod in nodeIds (deploy/helm/gaios/README.md, \"Turn the autopilot off\")" -}}
 {{- end -}}
 {{- /* A new pod cannot join while the pods differ, and the update would wait for that pod. */ -}}
 {{- if and (ne $wasOn $isOn) .replicas $.Values.replicas (ne (int .replicas) (int $.Values.replicas)) -}}

@@ -5,7 +5,7 @@
 {{- if not $data }}
 {{- /* Running clients would be cut off by a port that begins to speak TLS, and a tool that only renders would make a new certificate each time. */}}
 {{- if and (not ((.Values.clients).tls).selfSigned) (or .Release.IsUpgrade .Values.secret.existingSecret) }}
-{{- fail "the client port needs TLS, and its clients must connect with wss://. Set clients.tls.existingSecret, or clients.tls.selfSigned=true to let the chart make a certificate. If a service mesh or the network encrypts all traffic between the pods and their clients, set config.encryptedNetwork=true instead (docs/kubernetes.md, \"Clients\")" }}
+{{- fail "the client port needs TLS, and its clients must connect with wss://. Set clients.tls.existingSecret, or clients.tls.selfSigned=true to let the chart make a certificate. If a service mesh or the network encrypts all traffic between the pods and their clients, set config.encryptedNetwork=true instead (deploy/helm/gaios/README.md, \"Clients\")" }}
 {{- end }}
 {{- $service := printf "%s.%s" $name .Release.Namespace }}
 {{- $names := list $name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service .Values.clusterDomain) (printf "*.%s" (include "gaios.domain" .)) "localhost" }}

@@ -1,4 +1,4 @@
-/** `gaios rebalance` and `gaios drain`: move replicas and masters between the nodes (docs/scaling.md). */
+/** `gaios rebalance` and `gaios drain`: move replicas and masters between the nodes (docs/membership.md). */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';

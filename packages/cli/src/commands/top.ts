@@ -1,4 +1,4 @@
-/** `gaios top`: the members, subjects and keys that make the load of the cluster (docs/monitoring.md). */
+/** `gaios top`: the members, subjects and keys that make the load of the cluster (docs/operating.md). */
 
 import { Option } from 'commander';
 import { printable } from '@gaios/sm-base';

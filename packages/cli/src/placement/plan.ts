@@ -1,4 +1,4 @@
-/** Decides where the replicas and masters of all groups should be (docs/scaling.md). Pure. */
+/** Decides where the replicas and masters of all groups should be (docs/membership.md). Pure. */
 
 import { assign, assignLeaders, type Demand, type Site } from '@gaios/autopilot/placement/internal';
 import { CliError } from '../failure.ts';

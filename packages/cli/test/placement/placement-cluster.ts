@@ -51,7 +51,7 @@ export class PlacementCluster {
     return world;
   }
 
-  /** Adds nodes to group 0 alone, as docs/scaling.md says. */
+  /** Adds nodes to group 0 alone, as docs/membership.md says. */
   async add(nodeIds: readonly number[], more: Partial<NodeOptions> = {}): Promise<void> {
     const { cluster } = this;
     for (const nodeId of nodeIds) {

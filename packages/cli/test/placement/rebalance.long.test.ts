@@ -1,4 +1,4 @@
-/** docs/scaling.md with six real processes, each of which keeps calling all 24 groups through `node.machine`. */
+/** docs/membership.md with six real processes, each of which keeps calling all 24 groups through `node.machine`. */
 
 import { fork, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,5 @@
 /**
- * Tells the absences of peers that are routine from those that are trouble (docs/monitoring.md, "Warnings in the log").
+ * Tells the absences of peers that are routine from those that are trouble (docs/operating.md, "Warnings in the log").
  * Only the levels of log lines and the console's verdict depend on this.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Tells where a slow proposal has waited (docs/monitoring.md, "Slow proposals"). A proposal notes when it left the
+ * Tells where a slow proposal has waited (docs/operating.md, "Slow proposals"). A proposal notes when it left the
  * queue and when it was chosen. Disk and event loop serve all proposals at once and are always at work under load, so
  * only their long operations are held against them.
  */

@@ -1,5 +1,5 @@
 /**
- * Makes spans through the user's copy of `@opentelemetry/api` (docs/monitoring.md, "Tracing"). Nothing imports that
+ * Makes spans through the user's copy of `@opentelemetry/api` (docs/operating.md, "Tracing"). Nothing imports that
  * package, so a bundle does not need it. Between processes, a span's parent travels as a `traceparent` of W3C Trace Context.
  */
 

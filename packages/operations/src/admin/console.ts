@@ -1,4 +1,4 @@
-/** `/console`: the files of the page, and the data that it asks for (docs/console.md). */
+/** `/console`: the files of the page, and the data that it asks for (docs/operating.md). */
 
 import type { IncomingMessage } from 'node:http';
 import { GROUP_MAX } from '@gaios/engine/internal';

@@ -1,4 +1,4 @@
-/** Gathers what the console shows (docs/console.md) from the parts of a running node. It changes nothing. */
+/** Gathers what the console shows (docs/operating.md) from the parts of a running node. It changes nothing. */
 
 import { quorumSystem, type Member } from '@gaios/core';
 import { printable, RESERVED_SM_ID } from '@gaios/sm-base';

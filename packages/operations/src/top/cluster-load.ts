@@ -1,5 +1,5 @@
 /**
- * Measures the load on all nodes at the same time, and adds it up (docs/monitoring.md, "Who makes the load"). A node with
+ * Measures the load on all nodes at the same time, and adds it up (docs/operating.md, "Who makes the load"). A node with
  * a slow handler misses heartbeats and counts as down for a while, yet its answer matters most. So each measurement has
  * an id, under which its result can be asked for again.
  */

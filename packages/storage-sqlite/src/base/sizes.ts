@@ -30,7 +30,7 @@ export interface EngineSizes {
 }
 
 /**
- * The size of libuv's pool; 4 is its default. Operators raise it to get more commits in flight (docs/operating.md),
+ * The size of libuv's pool; 4 is its default. Operators raise it to get more commits in flight (docs/capacity.md),
  * although those use the pool only if no thread can be started.
  */
 const poolThreads = Number(process.env['UV_THREADPOOL_SIZE']) || 4;

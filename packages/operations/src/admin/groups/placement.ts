@@ -1,5 +1,5 @@
 /**
- * `/placement`: what `gaios rebalance` and `gaios drain` need of a node (docs/scaling.md). Each action names the state
+ * `/placement`: what `gaios rebalance` and `gaios drain` need of a node (docs/membership.md). Each action names the state
  * to reach, so it may be repeated.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Counts the calls of this node by member, subject and key, for `gaios top` (docs/monitoring.md, "Who makes the load").
+ * Counts the calls of this node by member, subject and key, for `gaios top` (docs/operating.md, "Who makes the load").
  * Like a profiler, it counts only while somebody measures, and costs nothing otherwise.
  */
 
@@ -22,7 +22,7 @@ export interface LoadRow {
 
 export type Load = Readonly<Record<Table, readonly LoadRow[]>>;
 
-/** For each summary. docs/monitoring.md names the error that follows from it. */
+/** For each summary. */
 const COUNTERS = 200;
 const MEASUREMENTS_MAX = 16;
 

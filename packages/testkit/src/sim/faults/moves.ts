@@ -1,5 +1,5 @@
 /**
- * Moves of replicas (docs/scaling.md). A node deletes the replica of a group that it leaves, and may get the group back
+ * Moves of replicas (docs/membership.md). A node deletes the replica of a group that it leaves, and may get the group back
  * on the same disk. Only runs with `moves` have these rows.
  */
 
