@@ -584,7 +584,7 @@ tests:
               summary: 'A group of bad has much log and no recent checkpoint.'
               description: >-
                 Run `gaios checkpoint create`, which says why if none can be made. Every machine of the group
-                must offer checkpoints; see docs/checkpoints.md.
+                must offer checkpoints; see "Checkpoints" in docs/capacity.md.
 
   - name: GaiosBackupOverdue
     interval: 1m

@@ -281,7 +281,7 @@ groups:
           summary: 'A group of {{ $labels.instance }} has much log and no recent checkpoint.'
           description: >-
             Run `gaios checkpoint create`, which says why if none can be made. Every machine of the group must
-            offer checkpoints; see docs/checkpoints.md.
+            offer checkpoints; see "Checkpoints" in docs/capacity.md.
 
       - alert: GaiosBackupOverdue
         expr: >-

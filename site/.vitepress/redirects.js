@@ -4,10 +4,12 @@ import { join } from 'node:path';
 
 /** From a former page of docs/ to its place now. */
 export const REDIRECTS = {
+  checkpoints: 'capacity#checkpoints',
   console: 'operating#the-console',
   embedding: 'server#a-node-in-your-own-program',
   installing: 'server#installing',
   monitoring: 'operating#metrics',
+  overload: 'capacity#overload',
   'point-in-time': 'backups#going-back-to-a-point-in-time',
   scaling: 'membership#more-nodes-than-replicas',
   zones: 'membership#zones-and-regions',

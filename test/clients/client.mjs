@@ -27,7 +27,7 @@ const SHORT_MS = 500;
 /** Any other error ends the process, and so fails the test. */
 const outcomeOf = (error, timeoutMs) => {
   const codes = ['TIMEOUT', 'UNAVAILABLE', 'NO_QUORUM'];
-  // A call that has spent most of its time in a fault is refused if the rest is too little (docs/overload.md).
+  // A call that has spent most of its time in a fault is refused if the rest is too little (docs/capacity.md).
   if (timeoutMs === SHORT_MS) codes.push('OVERLOADED');
   if (error instanceof CallError && codes.includes(error.code)) return error.outcome;
   throw error;

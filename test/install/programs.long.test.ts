@@ -4,7 +4,15 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { freeDevPort } from '../support/ports.ts';
-import { command, embeddingPrograms, failureOf, fromArchive, INSTALLING, LONG_MS, scratch } from './installation.ts';
+import {
+  command,
+  embeddingPrograms,
+  failureOf,
+  fromArchive,
+  INSTALLING,
+  LONG_MS,
+  scratch,
+} from './installation.ts';
 import { threeNodes } from './programs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 

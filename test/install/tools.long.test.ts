@@ -4,7 +4,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { needsCompiler } from '../../scripts/workspace.mjs';
-import { archive, command, embeddingPrograms, env, install, INSTALLING, lazy, LONG_MS, scratch } from './installation.ts';
+import {
+  archive,
+  command,
+  embeddingPrograms,
+  env,
+  install,
+  INSTALLING,
+  lazy,
+  LONG_MS,
+  scratch,
+} from './installation.ts';
 import { nestApplication, threeNodes, typeScriptServer } from './programs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 

@@ -1,4 +1,4 @@
-/** `pnpm bench capacity`: takes a large service through its routine, and prints the tables of docs/capacity.md. */
+/** `pnpm bench capacity`: takes a large service through its routine, and prints how long each step pauses it. */
 
 import { randomInt } from 'node:crypto';
 import { rm } from 'node:fs/promises';

@@ -126,7 +126,7 @@ pnpm bench wide [--only ROW] [--seed TEXT] [--rounds 3] [--cpu] [--quick] [--jso
 pnpm bench meter [--only ROW] [--against VERSION] [--alone] [--turns 120] [--quick] [--cpu-prof FOLDER] [--dir FOLDER]
   The CPU time and the allocated bytes of one call, beside the last release. --only and --against may be repeated.
 pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
-  The tables of docs/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
+  The pauses of a large service. The scale 1 is 3 million objects, or 10 million rows.
 pnpm bench overload [--quick] [--only ROW] [--work 0.5] [--burst 20] [--calm 10] [--dir FOLDER]
   Three times the capacity for --burst seconds, and then half of it. Each call takes --work ms of CPU time.
 pnpm bench growth [--rows 1000000] [--groups 16] [--callers 50] [--concurrency 4] [--seconds 10] [--dir FOLDER]

@@ -49,15 +49,15 @@ export const errorCodes = {
    * A state machine threw or stopped making progress while a checkpoint was made. The last checkpoint is kept, but the log
    * grows meanwhile.
    *
-   * What to do: Read the message and `cause`, and correct the class that `facts.smId` names (docs/checkpoints.md,
-   * "When something fails").
+   * What to do: Read the message and `cause`, and correct the class that `facts.smId` names (docs/capacity.md,
+   * "When checkpoints are made").
    */
   CHECKPOINT_FAILED: 'the checkpoint could not be made',
   /**
    * A state machine of the group cannot make or load checkpoints, or the option `checkpoints` is off. Such a group keeps its
    * whole log.
    *
-   * What to do: Turn the option on, and let every state machine of the group offer checkpoints (docs/checkpoints.md,
+   * What to do: Turn the option on, and let every state machine of the group offer checkpoints (docs/capacity.md,
    * "Offering checkpoints").
    */
   CHECKPOINT_NOT_OFFERED: 'a state machine does not support checkpoints',

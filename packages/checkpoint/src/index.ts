@@ -1,4 +1,4 @@
-/** `@gaios/checkpoint`: makes, stores and transfers checkpoints, and truncates the log (docs/checkpoints.md). */
+/** `@gaios/checkpoint`: makes, stores and transfers checkpoints, and truncates the log (docs/capacity.md). */
 export {
   BAD_CHUNKS_MAX,
   BLOCK_BYTES,

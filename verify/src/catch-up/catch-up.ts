@@ -1,5 +1,5 @@
 /**
- * Tests whether a node that receives a checkpoint under load needs a second one (docs/checkpoints.md). First it
+ * Tests whether a node that receives a checkpoint under load needs a second one (docs/capacity.md). First it
  * measures how fast a node learns, on the network and disks that the seed draws. Then an empty node joins while all
  * groups are under half of that load, and all logs are cut off.
  */

@@ -11,7 +11,7 @@ import { Tally, type WorkloadReport } from './run.ts';
 
 /** The share of the operations that come with a fault of their client. */
 const FAULTS = 0.04;
-/** Refusals end within about one timeout after their cause (docs/overload.md). This is that of the hosts' calls, ms. */
+/** Refusals end within about one timeout after their cause (docs/capacity.md). This is that of the hosts' calls, ms. */
 const RECOVERY_MS = 5_000;
 
 export interface TaskParts {

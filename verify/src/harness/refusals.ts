@@ -1,4 +1,4 @@
-/** Checks that a call which is refused for its wait has really waited until its time was nearly up (docs/overload.md). */
+/** Checks that a call which is refused for its wait has really waited until its time was nearly up (docs/capacity.md). */
 
 import type { Client } from '@gaios/client';
 import { violated } from '@gaios/testkit/internal';

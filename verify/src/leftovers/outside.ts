@@ -3,7 +3,7 @@
 import type { GroupStatus, NodeStatus } from 'gaios';
 import type { Leftover } from './leftover.ts';
 
-/** The holders that keep something by policy, however quiet the group is (docs/checkpoints.md, "Holds"). */
+/** The holders that keep something by policy, however quiet the group is (docs/reference/limits.md, "Holds"). */
 const STANDING_HOLDERS = new Set([
   'reserve',
   'start',

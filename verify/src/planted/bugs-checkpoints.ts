@@ -1,6 +1,6 @@
 /**
  * Planted bugs in cutting off logs, in making, shipping and installing checkpoints (rules 1, 3, 5 and 6;
- * docs/checkpoints.md), and in purges.
+ * docs/capacity.md), and in purges.
  */
 
 import {

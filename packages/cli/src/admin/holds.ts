@@ -1,4 +1,4 @@
-/** The lines of `gaios status` that say why a log is larger than usual (docs/checkpoints.md, "Holds"). */
+/** The lines of `gaios status` that say why a log is larger than usual (docs/reference/limits.md, "Holds"). */
 
 import type { GroupStatus, NodeStatus } from 'gaios';
 import { grouped } from '@gaios/operations/client/internal';

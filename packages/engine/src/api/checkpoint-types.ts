@@ -28,7 +28,7 @@ export interface CheckpointProgress {
   readonly bytesTotal: number;
 }
 
-/** Something that keeps a part of a group's log, or a checkpoint, from being deleted (docs/checkpoints.md, "Holds"). */
+/** Something that keeps a part of a group's log, or a checkpoint, from being deleted (docs/reference/limits.md, "Holds"). */
 export interface HoldStatus {
   /** Such as `peer`, `backup` or `reserve`. Later releases may add others. */
   readonly holder: string;

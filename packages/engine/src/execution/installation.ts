@@ -1,5 +1,5 @@
 /**
- * Installs checkpoints that replace the log of a group (docs/checkpoints.md): one at the start, if the log begins too
+ * Installs checkpoints that replace the log of a group (docs/capacity.md): one at the start, if the log begins too
  * late, and any number while the process runs. The caller has verified the files and made them durable on this disk.
  * First the log records the checkpoint, and when that is durable, the machines load it.
  */

@@ -1,4 +1,4 @@
-/** The memory that all groups of a node share (docs/overload.md, "Memory"). */
+/** The memory that all groups of a node share (docs/reference/limits.md, "Queues"). */
 
 import type { NodeContext } from '../context/node-context.ts';
 import { AcceptBudget } from '../driver/accept-budget.ts';

@@ -1,6 +1,6 @@
 /**
  * The admission queue of one group: the calls that wait for room in the log, or for the queries before them
- * (docs/overload.md). Here a caller that leaves costs nothing. Each caller has a *lane*. The invariants:
+ * (docs/capacity.md). Here a caller that leaves costs nothing. Each caller has a *lane*. The invariants:
  *
  * 1. Urgent lanes come before all others. Once they have kept the others waiting for a whole window, they leave them a share.
  * 2. Lanes that wait get equal shares of the group's time. So cheap calls do not queue up behind another caller's slow ones.

@@ -1,5 +1,5 @@
 /**
- * The calls that wait in a handle for their turn (docs/overload.md). Normally a handle sends all that it may. While its
+ * The calls that wait in a handle for their turn (docs/capacity.md). Normally a handle sends all that it may. While its
  * calls take a good part of their time, it keeps only a short backlog at the node. The others wait here, where a caller that
  * leaves costs nothing, and a refusal leaves no gap in the numbers of a session.
  */

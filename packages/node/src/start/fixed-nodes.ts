@@ -102,7 +102,7 @@ export class FixedStart {
 }
 
 const BESIDE_CHECKPOINTS =
-  'this node has no log, and bootstraps no cluster, because its data folder has the checkpoints of a cluster that exists. It joins as soon as it reaches a node that has the log. If no node has the log any more, restore the cluster from these checkpoints or from a backup (docs/checkpoints.md, "All nodes have lost their logs")';
+  'this node has no log, and bootstraps no cluster, because its data folder has the checkpoints of a cluster that exists. It joins as soon as it reaches a node that has the log. If no node has the log any more, restore the cluster from these checkpoints or from a backup (docs/recovery.md, "All nodes have lost their logs")';
 
 const besideLearner = (nodeId: number): string =>
   `this node has no data, and bootstraps no cluster, because node ${nodeId} has the log of a cluster that exists. If this node was its only voter, start it on its old folder, or repair the cluster (docs/recovery.md, "A quorum is lost for good"). To begin a new cluster on purpose, start all nodes on new folders`;

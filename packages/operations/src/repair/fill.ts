@@ -2,7 +2,7 @@
  * Decides how a folder gets the certain instances that it lacks. If the other folders together still have all of them,
  * it gets their rows. If some were deleted behind checkpoints, its log begins where that of the source begins, and its
  * node gets a checkpoint from the source once both run. Until then it votes, like any node whose log has lost its
- * checkpoints ("When log, state and checkpoints do not match" in docs/checkpoints.md).
+ * checkpoints (docs/recovery.md, "A disk is damaged").
  */
 
 import type { GroupSight, Survivor } from './model.ts';

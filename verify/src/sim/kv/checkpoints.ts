@@ -1,5 +1,5 @@
 /**
- * Key-value machines with checkpoints, one for each way to offer them (docs/checkpoints.md): bytes of a state in
+ * Key-value machines with checkpoints, one for each way to offer them (docs/capacity.md): bytes of a state in
  * memory, files of a state that outlives its process, and files that are built by replaying the log.
  */
 

@@ -1,4 +1,4 @@
-/** The lane in which a command or view waits while its group has enough work (docs/overload.md). */
+/** The lane in which a command or view waits while its group has enough work (docs/capacity.md). */
 
 import type { Lane } from '@gaios/engine/internal';
 import type { CallRequest } from '../requests.ts';

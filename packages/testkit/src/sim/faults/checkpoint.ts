@@ -1,5 +1,5 @@
 /**
- * Faults of checkpoints (docs/checkpoints.md): of the volume that stores them, of the messages that ship them, and of
+ * Faults of checkpoints (docs/capacity.md): of the volume that stores them, of the messages that ship them, and of
  * both sides of a transfer. There are also requests of operators. Only runs with checkpoints have these faults.
  */
 
