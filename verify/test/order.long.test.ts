@@ -13,7 +13,3 @@ test('no command runs behind the back of its caller', async () => {
   }
   expect([...seen]).toEqual(expect.arrayContaining(['seen after unknown', 'repeated after unknown']));
 }, 600_000);
-
-test('a value in doubt is void although its session has opened before the members could answer', async () => {
-  expect((await runOrder({ seed: 11_798_985_206_299 })).failure).toBeUndefined();
-}, 120_000);

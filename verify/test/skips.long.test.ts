@@ -40,6 +40,8 @@ test.each([
 
 test('a handler is skipped again if the only record of its skip is lost', async () => {
   const scenario = drawSkipScenario({ seed: 7_740_227, groups: 1, simulatedMs: 1_000, majority: true });
-  const { failure } = await runSkip('skip', scenario);
+  const { failure, happened } = await runSkip('skip', scenario);
   expect(failure).toBeUndefined();
+  // If a change has given this seed another run, find a seed that has these.
+  expect(happened).toMatchObject({ 'lost file': 1, 'skipped with the flag': 2 });
 }, 120_000);

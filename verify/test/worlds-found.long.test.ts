@@ -52,6 +52,20 @@ describe.each([
   }, 300_000);
 });
 
+test.each([
+  ['loses large packets', [4163, 2299, 3246, 3396]],
+  ['throttled', [3239, 40_135]],
+])('the seeds of the tests below still draw the trouble "%s"', (kind, seeds) => {
+  expect(seeds.map((seed) => drawWorld(seed).trouble?.kind)).toEqual(seeds.map(() => kind));
+});
+
+test('the seeds of the imports below still draw a leader that imports', () => {
+  const { preferred, callers } = drawWorld(81_057);
+  const importing = { action: 'node.propose', pace: 'loops' };
+  expect([callers[0].nodeId, callers[0].workloads[0]]).toMatchObject([preferred, importing]);
+  expect(drawWorld(20_035).callers[0].workloads[0]).toMatchObject(importing);
+});
+
 test('a leader whose links get stuck one after the other does not wait for a hand-over', async () => {
   expect(await reportOf(current, 4163)).toBeUndefined();
 }, 300_000);

@@ -287,6 +287,27 @@ test('a session that has opened while a member was down gets the table when that
   expect(counts).toEqual([3, 1]);
 });
 
+test('a value in doubt is void although its session has opened before the members could answer', async () => {
+  await start();
+  const leader = cluster.leaderOf(0)!;
+  const [other, silent] = cluster.nodeIds.filter((nodeId) => nodeId !== leader.nodeId);
+  const handle = leader.stateMachine(SUM, { groupIdx: 0 });
+  const execute = jest.spyOn(SessionTable.prototype, 'execute');
+  cluster.partition([[leader.nodeId, other], [silent]], { silent: true });
+  cluster.disk(other).delayMs = () => 400;
+  expect(await failureOf(handle.propose(ONE, { timeoutMs: 350 }))).toMatchObject({ outcome: 'unknown' });
+  const whileOpen = execute.mock.calls.length;
+  cluster.disk(other).delayMs = () => 1;
+  cluster.heal();
+  const sum = await cluster.complete(handle.read('sum'));
+  const afterClose = execute.mock.calls.length;
+  await cluster.advance(5_000);
+  execute.mockRestore();
+  // The session has opened without the table. Its close has gone through the table, which alone can make the value void.
+  expect([whileOpen, afterClose > 0]).toEqual([0, true]);
+  expect(await cluster.complete(handle.read('sum'))).toEqual(sum);
+});
+
 test.each([
   ['a node', (node: Node) => node.propose(0, ONE, SUM, { timeoutMs: 300 }).then(({ result }) => result)],
   ['a handle', (node: Node) => node.stateMachine(SUM, { groupIdx: 0 }).propose(ONE, { timeoutMs: 300 })],

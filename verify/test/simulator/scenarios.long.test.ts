@@ -11,6 +11,10 @@ const folder = new URL('../../scenarios/sim/', import.meta.url);
 const names = readdirSync(folder).filter((name) => name.endsWith('.json'));
 
 test.each(names)('%s', async (name) => {
-  const { failure } = await runScenario(parseScenario(readFileSync(new URL(name, folder), 'utf8')));
+  const scenario = parseScenario(readFileSync(new URL(name, folder), 'utf8'));
+  const { failure, faults } = await runScenario(scenario);
   expect(failure).toBeUndefined();
+  // A fault that no longer applies leaves a quiet run, which would pass.
+  const applied = Object.values(faults).reduce((sum, count) => sum + count, 0);
+  expect(applied).toBeGreaterThanOrEqual(scenario.faults.length / 2);
 });
