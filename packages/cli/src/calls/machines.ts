@@ -17,6 +17,8 @@ export interface FoundMachine {
   /** Its `static groups`. */
   readonly groups: number | undefined;
   readonly offersWatch: () => Promise<boolean>;
+  /** What a client needs in order to make a handle. */
+  readonly identify: () => Promise<{ readonly smId: number; readonly isTyped: boolean }>;
   /** Path and query for one of its members. @throws CliError usage if the group is not named as the machine needs it */
   readonly requestFor: (name: string, groupIdx?: number) => Required<Pick<PortRequest, 'path' | 'query'>>;
 }
@@ -55,6 +57,11 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
   const offersWatch = async (): Promise<boolean> =>
     members.every(({ kind }) => kind !== 'feed') ||
     oneOf(await allMachines(ports), machine, groupIdx).offersWatch;
+  const identify: FoundMachine['identify'] = async () => {
+    const typed = await allMachines(ports);
+    const smId = /^\d/.test(machine) ? Number(machine) : oneOf(typed, machine, groupIdx).smId;
+    return { smId, isTyped: typed.some((each) => each.smId === smId) };
+  };
   const requestFor: FoundMachine['requestFor'] = (name, group = groupIdx) => {
     const member = members.find((each) => each.name === name);
     // The node looks for the answer of a command that a release has renamed.
@@ -65,7 +72,7 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
       throw usage(`machine ${machine} is spread over several groups: choose one with --key`);
     return { path: `${path}/${encodeURIComponent(name)}`, query: { key, groups, groupIdx: group } };
   };
-  return { members, groups: asked.groups, offersWatch, requestFor };
+  return { members, groups: asked.groups, offersWatch, identify, requestFor };
 };
 
 /** With the schemas of its members. */

@@ -1,4 +1,7 @@
-/** Sends requests to the client ports of a cluster. It turns to the next node, and repeats a request, only where that is safe. */
+/**
+ * Sends HTTP requests to the client ports of a cluster. It turns to the next node, and repeats a request, only where that is
+ * safe. The real client (connection.ts) cannot do this job: only HTTP has the names and schemas of machines.
+ */
 
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
@@ -11,7 +14,7 @@ import { CliError } from '../failure.ts';
 export interface PortsParts {
   readonly urls: readonly URL[];
   readonly tls: Readonly<Record<'ca' | 'cert' | 'key', string | undefined>> | undefined;
-  /** Called for each request, so that a watcher gets the new token from its file. */
+  /** Called for each request, so that a long command gets the new token from its file. */
   readonly token: () => string | undefined;
   readonly signal: AbortSignal;
   /** Bounds a request with all its repeats. */
@@ -35,12 +38,10 @@ const ATTEMPT_MS_MAX = 60_000;
 const SHARED_ATTEMPT_MS = 3_000;
 /** So that the node tells of its timeout before this command gives up. */
 const GRACE_MS = 1_000;
-/** A node writes to a stream of events at least every two seconds. */
-const SILENCE_MS = 6_000;
-export const PAUSE_MS = 250;
+const PAUSE_MS = 250;
 
 /** A failure after which the request may be sent again. */
-export class PassingError extends CliError {}
+class PassingError extends CliError {}
 
 export class ClientPorts {
   readonly #parts: PortsParts;
@@ -52,28 +53,7 @@ export class ClientPorts {
   }
 
   /** The body of a result or a rejection. Rejects with CliError. */
-  json<T>(request: PortRequest): Promise<T> {
-    return this.#repeated(request, (response, url) => this.#bodyOf(response, url, request)) as Promise<T>;
-  }
-
-  /** Server-sent events. The caller reads or destroys them. Rejects with CliError. */
-  events(request: PortRequest): Promise<IncomingMessage> {
-    return this.#repeated(request, async (response, url) => {
-      if (response.headers['content-type'] === 'text/event-stream') return response.setTimeout(SILENCE_MS);
-      await this.#bodyOf(response, url, request);
-      throw new CliError(`${url.host} did not answer with an event stream`);
-    });
-  }
-
-  /** The node that has answered last has failed since. */
-  moveOn(): void {
-    this.#turn++;
-  }
-
-  async #repeated<T>(
-    request: PortRequest,
-    read: (response: IncomingMessage, url: URL) => Promise<T>,
-  ): Promise<T> {
+  async json<T>(request: PortRequest): Promise<T> {
     const { urls, timeoutMs, signal } = this.#parts;
     const endMs = performance.now() + timeoutMs;
     const attemptMs = urls.length > 1 && request.isOnce !== true ? SHARED_ATTEMPT_MS : ATTEMPT_MS_MAX;
@@ -84,7 +64,7 @@ export class ClientPorts {
       const url = urls[this.#turn % urls.length] as URL;
       try {
         const leftMs = Math.ceil(Math.max(1, Math.min(attemptMs, endMs - performance.now())));
-        return await read(await this.#send(url, request, leftMs), url);
+        return (await this.#bodyOf(await this.#send(url, request, leftMs), url, request)) as T;
       } catch (error) {
         if (!(error instanceof PassingError)) throw error;
         if (error.exit === 'unreachable') unreached.push(error.message);
@@ -94,7 +74,7 @@ export class ClientPorts {
           throw new PassingError(unreached.join('; '), { exit: 'unreachable' });
         if (isOver) throw refusal as PassingError;
       }
-      this.moveOn();
+      this.#turn++;
       if (count % urls.length === 0) await sleep(PAUSE_MS, undefined, { signal });
     }
   }
@@ -164,7 +144,7 @@ const whyLost = ({ code = '', message }: NodeJS.ErrnoException): string =>
     : message || code;
 
 /** Undefined if the text is no JSON object. */
-export const objectIn = (json: string): object | undefined => {
+const objectIn = (json: string): object | undefined => {
   try {
     const value: unknown = JSON.parse(json);
     return typeof value === 'object' && value !== null ? value : undefined;
@@ -174,7 +154,7 @@ export const objectIn = (json: string): object | undefined => {
 };
 
 /** Undefined if the body is no error of Gaios. */
-export const errorIn = (body: object | undefined, isOnce: boolean): CliError | undefined => {
+const errorIn = (body: object | undefined, isOnce: boolean): CliError | undefined => {
   const { error } = (body ?? {}) as { error?: Partial<CliError> & { retryable?: boolean } };
   const { code, message, facts = {}, outcome, retryable } = error ?? {};
   if (typeof code !== 'string' || typeof message !== 'string' || outcome === undefined) return undefined;

@@ -1,22 +1,16 @@
 /** `gaios watch`: prints the events of a machine, or the results of a view, whichever nodes fail (docs/terminal.md). */
 
-import type { IncomingMessage } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { EVENTS_WAIT_MS, isRejection, LIVE } from '@gaios/machine/caller';
+import type { LiveViewOf, WatchedEvent, Watcher } from '@gaios/machine/caller';
+import { parseArgument, toJson } from '@gaios/services/internal';
 import { printable } from '@gaios/sm-base';
 import { withExamples, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { argumentOf } from '../calls/argument.ts';
+import { withClient } from '../calls/connection.ts';
 import { ALL_EVENTS, findMachine, list } from '../calls/machines.ts';
 import { portsOf, usage, withWatchOptions, type WatchFlags } from '../calls/options.ts';
-import {
-  errorIn,
-  objectIn,
-  PassingError,
-  PAUSE_MS,
-  type ClientPorts,
-  type PortRequest,
-} from '../calls/ports.ts';
 
 export const registerWatch: Register = (parent, io) => {
   const command = parent
@@ -41,7 +35,7 @@ export const registerWatch: Register = (parent, io) => {
         const listFeeds = (): Promise<void> => list(ports, { wanted, kinds: ['feed'] }, flags, io);
         if (wanted === undefined) return listFeeds();
         const argument = await argumentOf(json, io);
-        const { members, requestFor, offersWatch } = await findMachine(ports, wanted, flags);
+        const { members, requestFor, offersWatch, identify } = await findMachine(ports, wanted, flags);
         if (feed === undefined && !(await offersWatch())) return listFeeds();
         const name = feed ?? ALL_EVENTS.name;
         const known = members.filter(({ kind }) => kind !== 'command');
@@ -53,10 +47,16 @@ export const registerWatch: Register = (parent, io) => {
           });
         }
         if (name === ALL_EVENTS.name && argument !== undefined) throw usage('watch takes no argument');
-        const { path, query } = requestFor(name);
-        const isLive = member?.kind === 'view';
-        const request = { path: isLive ? `${path}/live` : path, query: { ...query, argument } };
-        await new Watcher(ports, request, { ...flags, isLive }, io).run();
+        // It refuses a group that is not named as the machine needs it.
+        requestFor(name);
+        const watched = { name, argument: parseArgument(argument ?? ''), isView: member?.kind === 'view' };
+        const { smId, isTyped } = await identify();
+        await withClient(
+          (client, where) => (isTyped ? client.machine(smId, where) : client.stateMachine(smId, where)) as unknown as Watchable,
+          flags,
+          io,
+          (handle) => follow(handle, watched, flags, io),
+        );
       },
     );
   withExamples(
@@ -67,103 +67,60 @@ export const registerWatch: Register = (parent, io) => {
   );
 };
 
-type Flags = WatchFlags & { readonly isLive: boolean };
-
-class Watcher {
-  readonly #ports: ClientPorts;
-  readonly #request: PortRequest;
-  readonly #flags: Flags;
-  readonly #io: CliIo;
-  /** Everything up to this cursor is printed. */
-  #after: string | undefined;
-  #left: number;
-  #state: 'starting' | 'connected' | 'waiting' = 'starting';
-
-  constructor(ports: ClientPorts, request: PortRequest, flags: Flags, io: CliIo) {
-    this.#ports = ports;
-    this.#request = request;
-    this.#flags = flags;
-    this.#io = io;
-    this.#after = flags.after;
-    this.#left = flags.count ?? Infinity;
-  }
-
-  async run(): Promise<void> {
-    const { signal } = this.#io;
-    const { path, query } = this.#request;
-    for (;;) {
-      try {
-        return await this.#read(await this.#ports.events({ path, query: { ...query, after: this.#after } }));
-      } catch (error) {
-        if (signal.aborted)
-          throw new CliError(
-            `interrupted${this.#after === undefined || this.#flags.isLive ? '' : `; resume with --after ${printable(this.#after)}`}`,
-          );
-        if (!mayPass(error) || this.#state === 'starting') throw error;
-        if (this.#state === 'connected') this.#io.err(`${printable(error.message)}; connecting again\n`);
-        this.#state = 'waiting';
-      }
-      this.#ports.moveOn();
-      await sleep(PAUSE_MS, undefined, { signal }).catch(() => {});
-    }
-  }
-
-  /** Resolves when nobody wants more events. */
-  async #read(response: IncomingMessage): Promise<void> {
-    const { json, isLive } = this.#flags;
-    const verb = this.#state === 'starting' ? 'watching' : 'connected again';
-    this.#state = 'connected';
-    this.#io.err(`${verb}\n`);
-    for await (const { event, id, data } of messagesIn(response)) {
-      if (event === 'failure') throw failureOf(data);
-      this.#after = id ?? this.#after;
-      if (data !== undefined) {
-        this.#io.out(
-          isLive
-            ? resultLine(data, json)
-            : json
-              ? `{"event":${data},"cursor":${JSON.stringify(id)}}\n`
-              : `${data}\n`,
-        );
-        this.#left--;
-      }
-      // Check the output after messages without data, too: a closed pipe is reported only some time after a write.
-      if (this.#left === 0 || (await this.#io.drained?.()) === false) return;
-    }
-    throw new PassingError('the node closed the connection');
-  }
+/** The handle of any machine. */
+interface Watchable {
+  readonly [LIVE]: LiveViewOf;
+  readonly watch: (...parameters: readonly unknown[]) => Watcher;
 }
 
-/** Whether the node lacks the route itself. If only a name in the path were unknown, the error would list the `known` names. */
-/** A rejection keeps its wrapper, so that it does not look like a result. */
-const resultLine = (data: string, json: boolean | undefined): string => {
-  const body = objectIn(data) ?? {};
-  return `${json === true || 'rejection' in body ? data : JSON.stringify('result' in body ? body.result : null)}\n`;
-};
+interface Watched {
+  readonly name: string;
+  readonly argument: unknown;
+  readonly isView: boolean;
+}
 
-/** A node gives this reason for a short time after a token has expired. The token file may be renewed late. */
-const mayPass = (error: unknown): error is CliError =>
-  error instanceof PassingError || (error instanceof CliError && error.facts['reason'] === 'TOKEN_EXPIRED');
-
-/** A token that has expired gets another try, since its file may have a new one by now. */
-const failureOf = (data = ''): CliError => {
-  const error = errorIn(objectIn(data), false) ?? new PassingError('the node cannot continue the stream');
-  return error.code === 'UNAUTHENTICATED' ? new PassingError(error.message) : error;
-};
-
-/** Server-sent events as a node writes them, with one line for each field. One that is cut off is dropped. */
-async function* messagesIn(response: IncomingMessage): AsyncGenerator<Partial<Record<string, string>>> {
-  let rest = '';
+/** Resolves when nobody wants more lines. */
+const follow = async (handle: Watchable, watched: Watched, flags: WatchFlags, io: CliIo): Promise<void> => {
+  const { name, argument, isView } = watched;
+  const { after, json = false } = flags;
+  const stop = new AbortController();
+  const signal = AbortSignal.any([io.signal, stop.signal]);
+  // After a cursor, the first answer waits for an event.
+  const timer = setTimeout(() => stop.abort(), flags.timeout + (after === undefined ? 0 : EVENTS_WAIT_MS));
+  let wasConnected: boolean | undefined;
+  const onConnection = (isConnected: boolean): void => {
+    if (isConnected === (wasConnected ?? false)) return;
+    clearTimeout(timer);
+    if (!isConnected) io.err('no node answers; connecting again\n');
+    else io.err(wasConnected === undefined ? 'watching\n' : 'connected again\n');
+    wasConnected = isConnected;
+  };
   try {
-    for await (const piece of response.setEncoding('utf8') as AsyncIterable<string>) {
-      const messages = (rest + piece).split('\n\n');
-      rest = messages.pop() as string;
-      for (const message of messages)
-        yield Object.fromEntries(
-          message.split('\n').map((line) => /^(\w+): (.*)$/s.exec(line)?.slice(1) ?? []),
-        ) as Record<string, string>;
+    const events = isView
+      ? undefined
+      : name === ALL_EVENTS.name
+        ? handle.watch({ after, signal })
+        : handle.watch(name, { after, signal, argument });
+    if (events !== undefined) events.onConnection = onConnection;
+    let left = flags.count ?? Infinity;
+    for await (const item of events ?? handle[LIVE](name, argument).watch({ signal, onConnection, yieldsThrown: true })) {
+      io.out(`${JSON.stringify(isView ? resultJson(item, json) : eventJson(item as WatchedEvent<unknown>, json))}\n`);
+      if (--left === 0 || (await io.drained?.()) === false) return;
     }
-  } catch (error) {
-    throw new PassingError(`the connection was lost: ${(error as Error).message}`);
+    if (!io.signal.aborted) throw new CliError('no node of the group has answered in time', { code: 'TIMEOUT' });
+    const cursor = events?.cursor;
+    throw new CliError(`interrupted${cursor === undefined ? '' : `; resume with --after ${printable(cursor)}`}`);
+  } finally {
+    clearTimeout(timer);
   }
-}
+};
+
+const eventJson = ({ event, cursor }: WatchedEvent<unknown>, json: boolean): unknown =>
+  json ? { event: toJson(event), cursor } : toJson(event);
+
+/** As in the body of an HTTP answer. A rejection keeps its wrapper, so that it does not look like a result. */
+const resultJson = (result: unknown, json: boolean): unknown => {
+  if (isRejection(result)) return { rejection: toJson({ code: result.code, details: result.details }) };
+  const body = toJson({ result }) as { readonly result?: unknown };
+  return json ? body : (body.result ?? null);
+};

@@ -346,11 +346,11 @@ describe('gaios watch', () => {
     expect(await (await watch(args)).ended).toEqual({ code, out: '', err: expect.stringContaining(text) });
   });
 
-  test('misses and repeats nothing when its node stops, and says where to go on', async () => {
+  test('misses and repeats nothing when the only node that it was given stops, and says where to go on', async () => {
     const nodes = await startNodes();
     closesLater(() => nodes.close());
-    const { ended, stop, said } = await watch(['wallet', '--key', 'ann'], envOf(nodes));
     const [first, , last] = nodes.all;
+    const { ended, stop, said } = await watch(['wallet', '--key', 'ann'], envOf({ all: [first] }));
     const book = (cents) => last.machine(Wallet, { key: 'ann' }).book({ cents }, { timeoutMs: 30_000 });
     await book(1);
     await Promise.all([nodes.stop(first.nodeId), book(2)]);
@@ -360,8 +360,42 @@ describe('gaios watch', () => {
     expect(await ended).toEqual({
       code: 130,
       out: '{"cents":1}\n{"cents":2}\n{"cents":3}\n',
-      err: expect.stringMatching(/connecting again\n[^]*resume with --after \S+\n$/),
+      err: expect.stringMatching(/^watching\n[^]*resume with --after \S+\n$/),
     });
+  });
+
+  test('says where to go on even if it has printed no event', async () => {
+    const { ended, stop } = await watch(['chat', 'room', '"quiet"']);
+    stop.abort();
+    const [, cursor] = /resume with --after (\S+)\n$/.exec((await ended).err);
+    await live.node(1).machine(Chat).say({ room: 'quiet' });
+    const later = await watch(['chat', 'room', '"quiet"', '--count', '1', '--after', cursor]);
+    expect((await later.ended).out).toBe('{"room":"quiet"}\n');
+  });
+
+  test('prints a rejection that a view throws, and goes on', async () => {
+    class Door extends StrictMachine {
+      static smId = 1;
+      state = { isOpen: false };
+      open = this.command(() => void (this.state.isOpen = true));
+      look = this.view(() => {
+        if (!this.state.isOpen) throw reject('SHUT', 5n);
+      });
+    }
+    const token = `${TOKEN} €`;
+    const node = await runAlone({ stateMachines: () => [new Door()], clients: { address: '127.0.0.1:0', token } });
+    const { ended } = await watch(['1', 'look', '--count', '2'], { GAIOS_CLIENTS: node.clientUrl, GAIOS_TOKEN: token });
+    await node.machine(Door).open();
+    expect((await ended).out).toBe('{"rejection":{"code":"SHUT","details":{"$bigint":"5"}}}\nnull\n');
+  });
+
+  test('says when no node answers, and waits', async () => {
+    const node = await runAlone({ stateMachines: () => [new Journal()], clients: { address: '127.0.0.1:0', token: TOKEN } });
+    const { ended, stop, said } = await watch(['1'], envOf({ all: [node] }));
+    await node.close();
+    while (!said.err.includes('connecting again')) await new Promise((resolve) => setTimeout(resolve, 20));
+    stop.abort();
+    expect((await ended).code).toBe(130);
   });
 
   test('reads the token file again when its token has expired, until it is renewed', async () => {
@@ -381,12 +415,11 @@ describe('gaios watch', () => {
       stateMachines: () => [new OpenJournal()],
       clients: { address: '127.0.0.1:0', authenticate },
     });
-    const { ended, said } = await watch(['1', '--count', '1', '--token-file', file('jwt', 'first')], {
+    const { ended } = await watch(['1', '--count', '1', '--token-file', file('jwt', 'first')], {
       GAIOS_CLIENTS: node.clientUrl,
     });
     await refused;
     file('jwt', 'second');
-    expect(said.err).toContain('expired');
     await node.machine(OpenJournal).append('later');
     expect(await ended).toMatchObject({ code: 0, out: '"later"\n' });
   });

@@ -157,6 +157,8 @@ test('the commands move and spread slots, and HTTP and `gaios call` follow', asy
   expect((await admin('slots', 'show', '--key', KEY)).out).toBe(`Slot 0 is in group ${groupIdx}.\n`);
   const call = ['call', SHARDS, 'read', `"${KEY}"`, '--key', KEY, '--clients', url, '--json'];
   expect((await gaios(call, { env: { GAIOS_TOKEN: TOKEN } })).out).toBe('{"result":[1,2]}\n');
+  const watch = ['watch', ...call.slice(1), '--count', 1];
+  expect((await gaios(watch, { env: { GAIOS_TOKEN: TOKEN } })).out).toBe('{"result":[1,2]}\n');
   expect(await handle(KEY).read(KEY)).toEqual([1, 2]);
 
   expect((await admin('slots', 'move', '--to', 1)).err).toContain('either a slot or a --key');

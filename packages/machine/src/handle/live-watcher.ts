@@ -3,7 +3,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { AttemptOptions, LiveAnswer } from '../protocol/service.ts';
 import { isSilence, notRepeated } from '../protocol/silences.ts';
-import { watcherBackoffMs, resultOrThrown, type CallerClock } from './call.ts';
+import { watcherBackoffMs, resultOf, resultOrThrown, type CallerClock } from './call.ts';
 import { CallError, isTransient, RejectionError } from './errors.ts';
 import type { WatchingCallers } from './own-commands.ts';
 import type { Signals } from './signals.ts';
@@ -24,7 +24,12 @@ export interface LiveSource {
 /** Makes one attempt to find the group. */
 export type FindSource = (options: AttemptOptions) => Promise<LiveSource>;
 
-export interface LiveWatcherParts extends LiveOptions {
+export interface LiveViewOptions extends LiveOptions {
+  /** For `gaios watch`: a rejection that the view throws is a result like any other, and does not end the watcher. */
+  readonly yieldsThrown?: boolean;
+}
+
+export interface LiveWatcherParts extends LiveViewOptions {
   readonly name: string;
   readonly clock: CallerClock;
   readonly signals: Signals;
@@ -113,7 +118,8 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
         } else {
           const { cursor, reply } = answer;
           if (cursor !== this.#seen) {
-            const value = resultOrThrown(this.#parts.name, reply.status, reply.value);
+            const decode = this.#parts.yieldsThrown === true ? resultOf : resultOrThrown;
+            const value = decode(this.#parts.name, reply.status, reply.value);
             this.#asked.shift()?.resolve({ done: false, value });
           }
           after = this.#seen = cursor;

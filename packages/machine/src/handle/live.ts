@@ -3,6 +3,7 @@
 import { encodeValue } from '@gaios/codec';
 import { invalid } from '../protocol/errors.ts';
 import { FEED_ARGUMENT_BYTES_MAX } from '../protocol/service.ts';
+import type { LiveViewOptions } from './live-watcher.ts';
 import { checkLiveOptions } from './options.ts';
 import type { LiveOptions } from './types.ts';
 
@@ -15,7 +16,7 @@ export interface LiveView {
   readonly machine: object;
   /** Within `machine`, the same for views that have the same results. */
   readonly id: string;
-  watch(options: LiveOptions): AsyncIterableIterator<unknown>;
+  watch(options: LiveViewOptions): AsyncIterableIterator<unknown>;
 }
 
 /** The member `LIVE` of a handle. @throws GaiosError as `encodeLiveArgument` does */

@@ -26,6 +26,10 @@ export interface WatcherParts {
 }
 
 export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
+  /** For `gaios watch`: all events up to this cursor have been delivered. Undefined until a node has named the present. */
+  cursor: string | undefined;
+  /** For `gaios watch`: called with true after each answer of a node, and with false while the watcher finds none. */
+  onConnection: ((isConnected: boolean) => void) | undefined;
   readonly #parts: WatcherParts;
   /** A generator alone would end only after the `next` that is under way, which may wait for ever. */
   readonly #stop = new AbortController();
@@ -37,6 +41,7 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
   constructor(parts: WatcherParts) {
     this.#parts = parts;
     const { signal, signals, after } = parts;
+    this.cursor = after;
     this.#unfollow = signal && signals.follow(signal, this.#stop);
     // Now and not at the first `next`, which may come after commands whose events the user expects.
     const start = after === undefined ? this.#present() : Promise.resolve(after);
@@ -64,7 +69,7 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
 
   async #present(): Promise<string | undefined> {
     try {
-      return (await this.#page(undefined))?.cursor;
+      return (this.cursor = (await this.#page(undefined))?.cursor);
     } finally {
       this.#parts.started();
     }
@@ -79,10 +84,12 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
         this.#isAdmitted = true;
         after = page.cursor;
         for (const [index, cursor] of cursorsOf(page).entries()) {
-          if (this.#stop.signal.aborted) break;
+          if (this.#stop.signal.aborted) return undefined;
+          this.cursor = cursor;
           const bytes = page.events[index] as Uint8Array;
           yield { event: decodeState(bytes), cursor };
         }
+        this.cursor = after;
       }
       return undefined;
     } finally {
@@ -96,11 +103,15 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
     const { signal } = this.#stop;
     for (let failures = 0; !signal.aborted; failures++) {
       try {
-        return await page(after, { timeoutMs: barrierMs(failures), signal });
+        const answer = await page(after, { timeoutMs: barrierMs(failures), signal });
+        this.onConnection?.(true);
+        return answer;
       } catch (error) {
         if (signal.aborted) break;
         if (!isTransient(error) || (isBeyondLimit(error) && !this.#isAdmitted))
           throw new CallError(error, 'not-executed');
+        // One failure is a change of node or token.
+        if (failures > 0) this.onConnection?.(false);
       }
       await new Promise<void>((resolve) => void clock.setTimer(watcherBackoffMs(failures), resolve));
     }

@@ -12,7 +12,7 @@ import type { CliIo } from '../../io.ts';
 import { seconds } from '../../parse.ts';
 import { table } from '../../table.ts';
 import { runProgram } from '../../recipes/child.ts';
-import { withRecipe, type Open } from '../../recipes/connection.ts';
+import { withClient, type Open } from '../../calls/connection.ts';
 import { listed, withListOptions, type ListFlags } from '../../recipes/listing.ts';
 import { cellOf, print } from '../../recipes/values.ts';
 
@@ -55,14 +55,14 @@ export const registerLock: Register = (parent, io) => {
     .addHelpText('after', EXIT_CODES)
     .action(async (name: string | undefined, program: readonly string[], flags: Flags) => {
       if ((flags.list ?? flags.show) && program.length > 0) throw usage('--list and --show run no program');
-      if (flags.list) return withRecipe(open, flags, io, (locks) => list(locks, name, flags, io));
+      if (flags.list) return withClient(open, flags, io, (locks) => list(locks, name, flags, io));
       if (flags.show && name !== undefined)
-        return withRecipe(open, flags, io, (locks) => show(locks, name, flags, io));
+        return withClient(open, flags, io, (locks) => show(locks, name, flags, io));
       if (!name || !program[0] || !followsDashes(program, parent))
         throw usage('write `gaios lock NAME -- PROGRAM`, `gaios lock --show NAME` or `gaios lock --list`');
       if (process.platform === 'win32') throw usage('Windows cannot signal a process group: use WSL');
       const timeoutMs = command.getOptionValueSource('timeout') === 'default' ? undefined : flags.timeout;
-      return withRecipe(open, flags, io, async (locks) => {
+      return withClient(open, flags, io, async (locks) => {
         const lock = await acquire(locks, name, timeoutMs, flags, io);
         await runUnder(lock, name, program, flags, io);
       });

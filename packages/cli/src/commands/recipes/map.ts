@@ -15,7 +15,7 @@ import { CliError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { integer, longSeconds } from '../../parse.ts';
 import { counted, table } from '../../table.ts';
-import { withRecipe, type Open } from '../../recipes/connection.ts';
+import { withClient, type Open } from '../../calls/connection.ts';
 import { listed, withListOptions, type ListFlags } from '../../recipes/listing.ts';
 import { cellOf, jsonOf, print, rejected, valueOf } from '../../recipes/values.ts';
 
@@ -41,7 +41,7 @@ const registerGet: Register = (family, io) => {
     .description('print the value of a key; the exit code is 4 if there is no such key')
     .argument('<key>')
     .action((key: string, flags: CallFlags) =>
-      withRecipe(open, flags, io, async (map) => {
+      withClient(open, flags, io, async (map) => {
         const entry = await map.get(key, { signal: io.signal });
         if (entry === undefined) throw rejected('NOT_FOUND', `the map has no key "${key}"`, flags, io);
         print(entry, `${jsonOf(entry.value, 2)}\n`, flags, io);
@@ -65,7 +65,7 @@ const registerSet: Register = (family, io) => {
     .action(async (key: string, json: string, flags: ChangeFlags) => {
       const value = await valueOf(json, io);
       const options = { ttlMs: flags.ttl, signal: io.signal };
-      await withRecipe(open, flags, io, async (map) => {
+      await withClient(open, flags, io, async (map) => {
         const version = await (flags.ifVersion === undefined
           ? map.set(key, value, options)
           : map.compareAndSet(key, flags.ifVersion, value, options));
@@ -99,7 +99,7 @@ const registerDelete: Register = (family, io) => {
         throw usage(
           'the prefix is empty, so this would delete all keys of the map; add --yes if you mean that',
         );
-      await withRecipe(open, flags, io, async (map) => {
+      await withClient(open, flags, io, async (map) => {
         const deleted = prefix
           ? await map.deletePrefix(key, { signal })
           : Number(await map.delete(key, { ifVersion, signal }));
@@ -120,7 +120,7 @@ const registerList: Register = (family, io) => {
     .description('list the keys with a prefix, and their values')
     .argument('[prefix]', 'default: all keys')
     .action((prefix: string | undefined, flags: ListFlags) =>
-      withRecipe(open, flags, io, async (map) => {
+      withClient(open, flags, io, async (map) => {
         // Keep the cursor of the first page, so that a watcher also gets what changes between the pages.
         let cursor: string | undefined;
         const { items: entries, hasMore } = await listed(
@@ -146,7 +146,7 @@ const registerWatch: Register = (family, io) => {
     .description('print the changes of the keys with a prefix as they happen')
     .argument('[prefix]', 'default: all keys')
     .action((prefix: string | undefined, flags: WatchFlags) =>
-      withRecipe(open, flags, io, (map) => watch(map, prefix ?? '', flags, io)),
+      withClient(open, flags, io, (map) => watch(map, prefix ?? '', flags, io)),
     );
   withExamples(withWatchOptions(command), 'gaios map watch limits/');
 };

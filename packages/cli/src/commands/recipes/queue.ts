@@ -8,7 +8,7 @@ import { withExamples, type Register } from '../../command.ts';
 import type { CliIo } from '../../io.ts';
 import { integer, longSeconds } from '../../parse.ts';
 import { counted, table } from '../../table.ts';
-import { withRecipe, type Open } from '../../recipes/connection.ts';
+import { withClient, type Open } from '../../calls/connection.ts';
 import { listed, PAGE_MAX, withListOptions, type ListFlags } from '../../recipes/listing.ts';
 import { cellOf, print, rejected, valueOf } from '../../recipes/values.ts';
 
@@ -58,7 +58,7 @@ const registerList: Register = (family, io) => {
     .description('list the queues, and count their jobs and waiting workers')
     .argument('[prefix]', 'default: all queues')
     .action((prefix: string | undefined, flags: ListFlags) =>
-      withRecipe(openAll, flags, io, async (all) => {
+      withClient(openAll, flags, io, async (all) => {
         const { items: queues, hasMore } = await listed(
           (options) =>
             all.list(prefix, options).then((page) => ({ items: page.queues, hasMore: page.hasMore })),
@@ -79,7 +79,7 @@ const registerStats: Register = (family, io) => {
     .description('count the jobs of one queue')
     .argument('<queue>')
     .action((name: string, flags: CallFlags) =>
-      withRecipe(open(name), flags, io, async (queue) => {
+      withClient(open(name), flags, io, async (queue) => {
         const { cursor: _, ...counts } = await queue.counts({ signal: io.signal });
         print(counts, table(STATUS_HEAD, [countsOf(counts)]), flags, io);
       }),
@@ -89,7 +89,7 @@ const registerStats: Register = (family, io) => {
 
 const registerJobs: Register = (family, io) => {
   const show = (name: string, status: JobStatus, flags: ListFlags): Promise<void> =>
-    withRecipe(open(name), flags, io, async (queue) => {
+    withClient(open(name), flags, io, async (queue) => {
       const { signal } = io;
       const jobs = await queue.jobs(status, { limit: flags.limit, signal });
       const total = Math.max(jobs.length, (await queue.counts({ signal }))[status]);
@@ -132,7 +132,7 @@ const registerAdd: Register = (family, io) => {
     .option('--deduplication-id <text>', 'add nothing while a job with this id is delayed, ready or taken')
     .action(async (name: string, json: string, flags: AddFlags) => {
       const body = await valueOf(json, io);
-      await withRecipe(open(name), flags, io, async (queue) => {
+      await withClient(open(name), flags, io, async (queue) => {
         const id = await queue.add(body, {
           delayMs: flags.delay,
           attemptsMax: flags.attempts,
@@ -153,7 +153,7 @@ const registerCancel: Register = (family, io) => {
     .argument('<queue>')
     .argument('<id>', 'the id of the job', positive)
     .action((name: string, id: number, flags: CallFlags) =>
-      withRecipe(open(name), flags, io, async (queue) => {
+      withClient(open(name), flags, io, async (queue) => {
         if (await queue.cancel(id, { signal: io.signal })) printDeleted(1, flags, io);
         else throw rejected('NOT_FOUND', `the queue "${name}" has no job ${id}`, flags, io);
       }),
@@ -168,7 +168,7 @@ const registerPurge: Register = (family, io) => {
     .argument('<queue>')
     .addOption(new Option('--status <status>', 'only these jobs').choices(['delayed', 'ready', 'dead']))
     .action((name: string, flags: CallFlags & { readonly status?: Exclude<JobStatus, 'taken'> }) =>
-      withRecipe(open(name), flags, io, async (queue) =>
+      withClient(open(name), flags, io, async (queue) =>
         printDeleted(await queue.purge({ status: flags.status, signal: io.signal }), flags, io),
       ),
     );
@@ -189,7 +189,7 @@ const registerRetry: Register = (family, io) => {
       if ((id === undefined) === (flags.all === undefined))
         throw usage('give either the id of a job, or --all');
       const { signal } = io;
-      await withRecipe(open(name), flags, io, async (queue) => {
+      await withClient(open(name), flags, io, async (queue) => {
         if (id !== undefined && !(await queue.revive(id, { signal })))
           throw rejected('NOT_FOUND', `the queue "${name}" has no dead letter ${id}`, flags, io);
         const retried = id === undefined ? await retryAll(queue, signal) : 1;

@@ -1,19 +1,19 @@
-/** Gives a command a recipe on a connected client, and turns the client's errors into exit codes. */
+/** Gives a command a handle or a recipe on a connected client, and turns the client's errors into exit codes. */
 
 import { once } from 'node:events';
 import { connect, GaiosError, type Client, type HandleOptions } from '@gaios/client';
-import { partsOf, usage, type CallFlags } from '../calls/options.ts';
+import { partsOf, usage, type CallFlags } from './options.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 
-export type Open<Recipe> = (client: Client, where: HandleOptions) => Recipe;
+export type Open<Opened> = (client: Client, where: HandleOptions) => Opened;
 
 /** Closes the client at the end, which gives back whatever it holds. */
-export const withRecipe = async <Recipe>(
-  open: Open<Recipe>,
+export const withClient = async <Opened>(
+  open: Open<Opened>,
   flags: CallFlags,
   io: CliIo,
-  use: (recipe: Recipe) => Promise<void>,
+  use: (it: Opened) => Promise<void>,
 ): Promise<void> => {
   const client = await connected(flags, io);
   try {
@@ -49,7 +49,7 @@ const notConnected = (error: unknown): never => {
   throw new CliError(error.message + advice, { exit: 'unreachable', code: error.code });
 };
 
-const opened = <Recipe>(open: Open<Recipe>, client: Client, { key, groups, group }: CallFlags): Recipe => {
+const opened = <Opened>(open: Open<Opened>, client: Client, { key, groups, group }: CallFlags): Opened => {
   try {
     return open(client, { key, groups, groupIdx: group } as HandleOptions);
   } catch (error) {
