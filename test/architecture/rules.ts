@@ -154,6 +154,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/backups/restore/internal',
     '@gaios/backups/util/internal',
     '@gaios/services',
+    '@gaios/services/json/internal',
     '@gaios/client',
     '@gaios/recipes',
     '@gaios/recipes/client',

@@ -60,6 +60,11 @@ test.each(['status', 'ready', 'top', 'member', 'master', 'purge', 'call'])(
     ]),
 );
 
+test.each(['watch', 'map', 'queue', 'lock'])('gaios %s loads the client, and not the engine', (name) => {
+  const loaded = packagesLoadedBy(name, '--help');
+  expect([loaded.includes('client'), loaded.includes('engine')]).toEqual([true, false]);
+});
+
 test('gaios drain loads only the placement besides', () => {
   const trace = traceOf([GAIOS[1], 'drain', '--help']);
   expect(packagesIn(trace)).toEqual([

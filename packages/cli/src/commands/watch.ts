@@ -2,7 +2,7 @@
 
 import { EVENTS_WAIT_MS, isRejection, LIVE } from '@gaios/machine/caller';
 import type { LiveViewOf, WatchedEvent, Watcher } from '@gaios/machine/caller';
-import { parseArgument, toJson } from '@gaios/services/internal';
+import { parseArgument, toJson } from '@gaios/services/json/internal';
 import { printable } from '@gaios/sm-base';
 import { withExamples, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';

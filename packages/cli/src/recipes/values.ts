@@ -1,7 +1,7 @@
 /** Reads and prints users' values as the client port spells them, so that they look the same as in `gaios call`. */
 
 import { printable } from '@gaios/sm-base';
-import { parseArgument, toJson } from '@gaios/services/internal';
+import { parseArgument, toJson } from '@gaios/services/json/internal';
 import { argumentOf } from '../calls/argument.ts';
 import type { CallFlags } from '../calls/options.ts';
 import { CliError } from '../failure.ts';
