@@ -3,6 +3,7 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 import { cleanPem, GaiosError } from '@gaios/sm-base';
+import { asksForTls } from '@gaios/sm-base/internal';
 import { WebSocket, type ClientOptions } from 'ws';
 import { clearTimeout, monotonicMs, setImmediate, setTimeout } from './node-timers.ts';
 import { rotatingLookup } from './rotating-lookup.ts';
@@ -84,8 +85,10 @@ const openSocket = (url: string, handlers: FrameHandlers, options: ClientOptions
   socket.on('unexpected-response', (_, response) => {
     const { statusCode = 0, statusMessage = '', headers } = response;
     // Any other answer may pass: it comes from a proxy, or from a server to which the node is not attached yet.
-    const needsTls = statusCode === 426 && headers.upgrade?.startsWith('TLS/') === true;
-    handlers.closed(`HTTP ${statusCode} ${statusMessage}`, needsTls || 'gaios-refusal' in headers);
+    handlers.closed(
+      `HTTP ${statusCode} ${statusMessage}`,
+      asksForTls(response) || 'gaios-refusal' in headers,
+    );
   });
   return {
     send: (frame) =>

@@ -13,6 +13,7 @@ export { summarizeMachines } from './console/machines.ts';
 export { costText, summarizeReleases } from './console/releases.ts';
 export { isRoutineStep } from './console/routine.ts';
 export { summarizeStateMachines } from './console/state-machines.ts';
+export { ageText } from './health/backups.ts';
 export { awaitedPeers, clusterHealth, lacksQuorum } from './health/cluster.ts';
 export { autopilotLines } from './health/members.ts';
 export { runs } from './health/group.ts';

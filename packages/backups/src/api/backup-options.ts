@@ -141,7 +141,7 @@ export const backupViolations = (options: object): Violation[] =>
 
 export const s3Violations = (s3: Partial<S3Settings>): Violation[] => collect('', (add) => checkS3(s3, add));
 
-const isWithin = (path: string, folder: string): boolean => {
+export const isWithin = (path: string, folder: string): boolean => {
   const way = relative(resolve(folder), resolve(path));
   return way.split('/')[0] !== '..' && !isAbsolute(way);
 };

@@ -4,8 +4,9 @@
  */
 
 import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { GaiosError, printable } from '@gaios/sm-base';
+import { isWithin } from '../api/backup-options.ts';
 
 interface Places {
   readonly dataDir: string;
@@ -34,9 +35,6 @@ const whyInDoubt = (folder: string, dataDir: string, fstab: string): string | un
     return `this node cannot write to ${nearest}. Mount its volume, or give the folder to the user of this node`;
   return undefined;
 };
-
-const isWithin = (path: string, folder: string): boolean =>
-  (path + sep).startsWith(folder.endsWith(sep) ? folder : folder + sep);
 
 const isOnParentsVolume = (path: string): boolean => statSync(path).dev === statSync(dirname(path)).dev;
 

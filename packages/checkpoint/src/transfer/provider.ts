@@ -61,12 +61,6 @@ export class Provider {
     return this.#holds.taken.flatMap(({ holder, logFrom = 0 }) => (holder === 'receiver' ? logFrom : []));
   }
 
-  /** Keeps no log any more for the receivers that need instances below this one, and returns them. */
-  releaseBelow(instanceId: number): readonly number[] {
-    const ended = this.#holds.end(({ holder, logFrom = 0 }) => holder === 'receiver' && logFrom < instanceId);
-    return ended.map(({ nodeId = 0 }) => nodeId);
-  }
-
   get transfers(): number {
     return this.#senders.size;
   }

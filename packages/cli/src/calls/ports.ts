@@ -8,6 +8,7 @@ import { request as httpsRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
+import { asksForTls, meansNoTls } from '@gaios/sm-base/internal';
 import { bearer } from '../credential-files.ts';
 import { CliError } from '../failure.ts';
 
@@ -111,11 +112,11 @@ export class ClientPorts {
   }
 
   async #bodyOf(response: IncomingMessage, url: URL, request: PortRequest): Promise<object> {
-    const { statusCode: status = 0, headers } = response;
+    const { statusCode: status = 0 } = response;
     const body = await text(response).catch((cause: Error) => {
       throw this.#lost(url, whyLost(cause), request);
     });
-    if (status === 426 && headers.upgrade?.startsWith('TLS/') === true)
+    if (asksForTls(response))
       throw this.#lost(url, 'the port speaks TLS: use --tls-ca, or https://', undefined);
     const answer = objectIn(body);
     if (answer !== undefined && (status === 200 || (status === 422 && 'rejection' in answer))) return answer;
@@ -138,10 +139,7 @@ export class ClientPorts {
 }
 
 const whyLost = ({ code = '', message }: NodeJS.ErrnoException): string =>
-  // OpenSSL's words for an answer that is no TLS record.
-  /wrong version number|packet length too long/.test(message)
-    ? 'the port does not speak TLS'
-    : message || code;
+  meansNoTls(message) ? 'the port does not speak TLS' : message || code;
 
 /** Undefined if the text is no JSON object. */
 const objectIn = (json: string): object | undefined => {

@@ -3,7 +3,7 @@
 import { InvalidArgumentError } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { PurgeResult } from 'gaios';
-import { PURGE_DEFAULTS, quantity } from '@gaios/operations/client/internal';
+import { ageText, PURGE_DEFAULTS, quantity } from '@gaios/operations/client/internal';
 import { nodesText } from '@gaios/operations/client/internal';
 import { ableFirst, askFirst } from '../admin/ask.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';
@@ -68,10 +68,4 @@ const unpurgedText = ({ unpurged }: PurgeResult): string => {
   if (unpurged === undefined) return '';
   const lines = unpurged.map(({ nodeId, path }) => `  node ${nodeId}: ${printable(path)}\n`).join('');
   return `These files were not purged, and may belong to a group that has ended. If no machine uses them, delete them yourself:\n${lines}`;
-};
-
-const ageText = (ms: number): string => {
-  const minutes = Math.floor(ms / 60_000);
-  if (minutes < 120) return `${minutes} min`;
-  return minutes < 48 * 60 ? `${Math.floor(minutes / 60)} hours` : `${Math.floor(minutes / 1440)} days`;
 };

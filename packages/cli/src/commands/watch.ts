@@ -52,7 +52,10 @@ export const registerWatch: Register = (parent, io) => {
         const watched = { name, argument: parseArgument(argument ?? ''), isView: member?.kind === 'view' };
         const { smId, isTyped } = await identify();
         await withClient(
-          (client, where) => (isTyped ? client.machine(smId, where) : client.stateMachine(smId, where)) as unknown as Watchable,
+          (client, where) =>
+            (isTyped
+              ? client.machine(smId, where)
+              : client.stateMachine(smId, where)) as unknown as Watchable,
           flags,
           io,
           (handle) => follow(handle, watched, flags, io),
@@ -103,13 +106,19 @@ const follow = async (handle: Watchable, watched: Watched, flags: WatchFlags, io
         : handle.watch(name, { after, signal, argument });
     if (events !== undefined) events.onConnection = onConnection;
     let left = flags.count ?? Infinity;
-    for await (const item of events ?? handle[LIVE](name, argument).watch({ signal, onConnection, yieldsThrown: true })) {
-      io.out(`${JSON.stringify(isView ? resultJson(item, json) : eventJson(item as WatchedEvent<unknown>, json))}\n`);
+    for await (const item of events ??
+      handle[LIVE](name, argument).watch({ signal, onConnection, yieldsThrown: true })) {
+      io.out(
+        `${JSON.stringify(isView ? resultJson(item, json) : eventJson(item as WatchedEvent<unknown>, json))}\n`,
+      );
       if (--left === 0 || (await io.drained?.()) === false) return;
     }
-    if (!io.signal.aborted) throw new CliError('no node of the group has answered in time', { code: 'TIMEOUT' });
+    if (!io.signal.aborted)
+      throw new CliError('no node of the group has answered in time', { code: 'TIMEOUT' });
     const cursor = events?.cursor;
-    throw new CliError(`interrupted${cursor === undefined ? '' : `; resume with --after ${printable(cursor)}`}`);
+    throw new CliError(
+      `interrupted${cursor === undefined ? '' : `; resume with --after ${printable(cursor)}`}`,
+    );
   } finally {
     clearTimeout(timer);
   }

@@ -379,18 +379,28 @@ describe('gaios watch', () => {
       state = { isOpen: false };
       open = this.command(() => void (this.state.isOpen = true));
       look = this.view(() => {
+        // oxlint-disable-next-line typescript/only-throw-error
         if (!this.state.isOpen) throw reject('SHUT', 5n);
       });
     }
     const token = `${TOKEN} €`;
-    const node = await runAlone({ stateMachines: () => [new Door()], clients: { address: '127.0.0.1:0', token } });
-    const { ended } = await watch(['1', 'look', '--count', '2'], { GAIOS_CLIENTS: node.clientUrl, GAIOS_TOKEN: token });
+    const node = await runAlone({
+      stateMachines: () => [new Door()],
+      clients: { address: '127.0.0.1:0', token },
+    });
+    const { ended } = await watch(['1', 'look', '--count', '2'], {
+      GAIOS_CLIENTS: node.clientUrl,
+      GAIOS_TOKEN: token,
+    });
     await node.machine(Door).open();
     expect((await ended).out).toBe('{"rejection":{"code":"SHUT","details":{"$bigint":"5"}}}\nnull\n');
   });
 
   test('says when no node answers, and waits', async () => {
-    const node = await runAlone({ stateMachines: () => [new Journal()], clients: { address: '127.0.0.1:0', token: TOKEN } });
+    const node = await runAlone({
+      stateMachines: () => [new Journal()],
+      clients: { address: '127.0.0.1:0', token: TOKEN },
+    });
     const { ended, stop, said } = await watch(['1'], envOf({ all: [node] }));
     await node.close();
     while (!said.err.includes('connecting again')) await new Promise((resolve) => setTimeout(resolve, 20));

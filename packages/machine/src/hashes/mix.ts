@@ -4,16 +4,13 @@
  */
 
 import zlib from 'node:zlib';
+import { mix } from '@gaios/sm-base/internal';
 
 /** From this length on, zlib is faster than a loop, despite the cost of the call. */
 const LONG = 64;
 const FLOAT = new DataView(new ArrayBuffer(8));
 
-/** One-to-one in either argument, so a single difference never cancels out. */
-export const mix = (hash: number, word: number): number => {
-  const product = Math.imul(hash ^ word, 0x9e3779b1);
-  return ((product ^ (product >>> 15)) + 0x7f4a7c15) | 0;
-};
+export { mix };
 
 export const mixBytes = (hash: number, bytes: Uint8Array): number => {
   let mixed = mix(hash, bytes.length);

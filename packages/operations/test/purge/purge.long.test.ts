@@ -144,8 +144,8 @@ test('a recipe is purged, and the oldest backup is named', async () => {
     await map.delete(ADDRESS);
     await until('there is a backup', () => node.status().backups?.last !== undefined);
 
-    expect((await live.run(['purge', '--older-than', '1h'])).out).toContain(
-      `The oldest scheduled backup is 0 min old: ${backups}`,
+    expect((await live.run(['purge', '--older-than', '1h'])).out.replace(/ \d+ s old/, ' N s old')).toContain(
+      `The oldest scheduled backup is N s old: ${backups}`,
     );
     expect(await node.readLog(0, 1, 1)).toHaveLength(1);
     expect(filesWith(ADDRESS)).not.toEqual([]);

@@ -1,6 +1,5 @@
 /** Tells clients that send plain HTTP to a TLS port what is wrong. OpenSSL would hang up on them without a word. */
 
-import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
 
@@ -49,8 +48,4 @@ export function answerPlainHttp<S extends Server>(server: S, options: PlainHttpO
     });
   });
   return server;
-}
-
-export function asksForTls({ statusCode, headers }: IncomingMessage): boolean {
-  return statusCode === 426 && headers.upgrade?.startsWith('TLS/') === true;
 }

@@ -8,6 +8,7 @@ import { hkdfSync } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions, TlsOptions, TLSSocket } from 'node:tls';
 import { trimSecret } from '@gaios/sm-base';
+import { meansNoTls } from '@gaios/sm-base/internal';
 import { secretBytesMin } from '../options.ts';
 
 export interface Psk {
@@ -76,7 +77,7 @@ export function provedPsk(socket: Socket): Psk | undefined {
 
 /** For the error of a client's socket, by the words of OpenSSL. Undefined: the error has another cause. */
 export function mismatchOf({ message }: Error, socket: Socket): Mismatch | undefined {
-  if (/wrong version number|packet length too long/.test(message)) return 'no TLS';
+  if (meansNoTls(message)) return 'no TLS';
   if (/alert handshake failure/.test(message)) return 'no key';
   return (socket as TLSSocket).authorizationError ? 'certificate' : undefined;
 }

@@ -6,6 +6,7 @@
 import { types } from 'node:util';
 import zlib from 'node:zlib';
 import { EXECUTED_BEFORE } from '@gaios/sm-base';
+import { mix } from '@gaios/sm-base/internal';
 
 /** So many values of a result count. A text or a byte array takes one more for each `BYTES_PER_VALUE`. */
 const VALUES_MAX = 256;
@@ -15,11 +16,6 @@ const LARGE_MAX = 4;
 /** From this length on, zlib is faster than a loop. */
 const LONG = 64;
 const FLOAT = new DataView(new ArrayBuffer(8));
-
-const mix = (hash: number, word: number): number => {
-  const product = Math.imul(hash ^ word, 0x9e3779b1);
-  return ((product ^ (product >>> 15)) + 0x7f4a7c15) | 0;
-};
 
 export interface HashedResults {
   /** Equally many results up to one instance are those of the same operations. */
