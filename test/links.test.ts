@@ -91,7 +91,11 @@ test('the pages that the sources name exist, with their headings', () => {
     .filter((path) => /\.(ts|mjs|proto)$/.test(path))
     .flatMap((path) => {
       const text = read(path).replaceAll(/\n\s*(\*|\/\/) /g, ' ');
-      return [...text.matchAll(/\b(docs\/[\w/-]+\.md|ARCHITECTURE\.md|CONTRIBUTING\.md)(?:, "([^"]+)")?/g)]
+      return [
+        ...text.matchAll(
+          /\b(docs\/[\w/-]+\.md|(?:packages\/[\w-]+|verify)\/README\.md|ARCHITECTURE\.md|CONTRIBUTING\.md)(?:, "([^"]+)")?/g,
+        ),
+      ]
         .filter(
           ([, page = '', heading]) =>
             !files.includes(page) ||

@@ -1,5 +1,5 @@
 /**
- * How a node compares the state of the machines that come with Gaios (docs/internals/machines.md, "Comparing
+ * How a node compares the state of the machines that come with Gaios (packages/engine/README.md, "Comparing
  * replicas"). Unlike `stateHash`, it leaves out what may rightly differ after an upgrade, and its work can be limited.
  */
 

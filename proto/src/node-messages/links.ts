@@ -1,5 +1,5 @@
 /**
- * What two nodes tell each other about the link between them (docs/internals/subsystems.md, "Narrow links").
+ * What two nodes tell each other about the link between them (packages/engine/README.md, "Narrow links").
  */
 
 /** Flow control. `isAlive`: the sender sends heartbeats and hears the receiver, so this is a sign of life. */

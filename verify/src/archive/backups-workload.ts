@@ -1,6 +1,6 @@
 /**
  * Callers write to one group because of what they have seen in another, while nodes make backups and clocks differ
- * (docs/internals/invariants.md, "Order across groups").
+ * (verify/README.md, "Order across groups").
  */
 
 import { Writable } from 'node:stream';

@@ -1,4 +1,4 @@
-/** Adds scheduled backups and the log archive to a workload, and checks them (docs/internals/invariants.md, "The log archive"). */
+/** Adds scheduled backups and the log archive to a workload, and checks them (verify/README.md, "The log archive"). */
 
 import { GaiosError } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';

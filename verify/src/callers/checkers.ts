@@ -1,4 +1,4 @@
-/** Compares what the callers of one group were told with its letters (docs/internals/invariants.md, "Callers"). */
+/** Compares what the callers of one group were told with its letters (verify/README.md, "Callers"). */
 
 import { decodeEntry, nonceOf, type Store } from '@gaios/machine';
 import { violated } from '@gaios/testkit/internal';

@@ -1,4 +1,4 @@
-/** Watchers of live views, and their checkers (docs/internals/invariants.md, "Callers"). */
+/** Watchers of live views, and their checkers (verify/README.md, "Callers"). */
 
 import type { MachineReplica } from '@gaios/machine';
 import type { SeededRandom } from '@gaios/testkit';

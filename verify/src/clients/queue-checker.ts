@@ -1,4 +1,4 @@
-/** Follows each job through the log (docs/internals/invariants.md, R8, R10 and R12). */
+/** Follows each job through the log (verify/README.md, R8, R10 and R12). */
 
 import { violated } from '@gaios/testkit/internal';
 import { after, Leases, type Lifetime } from './lifetimes.ts';

@@ -1,4 +1,4 @@
-/** Compares attachments with what was sent (docs/internals/invariants.md, S9). */
+/** Compares attachments with what was sent (verify/README.md, S9). */
 
 import { violated } from '@gaios/testkit/internal';
 import { attachmentOf, digestOf, type Attachment, type Digest } from './attachments.ts';

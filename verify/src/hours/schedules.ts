@@ -1,4 +1,4 @@
-/** Checks that a calm cluster keeps its schedules, so that nothing piles up (docs/internals/invariants.md, "Long runs"). */
+/** Checks that a calm cluster keeps its schedules, so that nothing piles up (verify/README.md, "Long runs"). */
 
 import type { MachineReplica } from '@gaios/machine';
 import { violated, type World } from '@gaios/testkit/internal';

@@ -1,4 +1,4 @@
-/** Compares what the callers of one group were told with its history (docs/internals/invariants.md, "Long runs"). */
+/** Compares what the callers of one group were told with its history (verify/README.md, "Long runs"). */
 
 import { decodeValue } from '@gaios/codec';
 import { commandsOf, decodeEntry } from '@gaios/machine';

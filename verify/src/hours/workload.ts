@@ -1,6 +1,6 @@
 /**
  * The workload `hours`: clients and nodes call one machine for hours, while backups, the log archive and purges run on
- * their schedules (docs/internals/invariants.md, "Long runs").
+ * their schedules (verify/README.md, "Long runs").
  */
 
 import { CallError, type Handle } from '@gaios/client';

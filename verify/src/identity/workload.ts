@@ -1,6 +1,6 @@
 /**
  * The workload `identity`: an operator makes mistakes with addresses, snapshots and old computers, while production serves
- * (docs/internals/invariants.md, "Identity"). It has a network of its own, on which processes have addresses. Everything
+ * (verify/README.md, "Identity"). It has a network of its own, on which processes have addresses. Everything
  * follows from the seed, so the faults and operations of a scenario do not apply.
  */
 

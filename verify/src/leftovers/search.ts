@@ -1,5 +1,5 @@
 /**
- * Searches nodes for leftovers (docs/internals/invariants.md, "Leftovers"). Schedules and clients may keep causing new
+ * Searches nodes for leftovers (verify/README.md, "Leftovers"). Schedules and clients may keep causing new
  * work, so there need be no moment at which a node has nothing. But all that the first look finds must be absent at some
  * later look.
  */

@@ -1,4 +1,4 @@
-/** Compares the journal of one group with what was seen outside (docs/internals/invariants.md, "Machines"). */
+/** Compares the journal of one group with what was seen outside (verify/README.md, "Machines"). */
 
 import type { Outcome } from '@gaios/sm-base';
 import { violated } from '@gaios/testkit/internal';

@@ -1,4 +1,4 @@
-/** Checks the durations of one group against true time (docs/internals/invariants.md, "Messages and durations"). */
+/** Checks the durations of one group against true time (verify/README.md, "Messages and durations"). */
 
 import { violated } from '@gaios/testkit/internal';
 import type { Lease, Line } from './bank.ts';

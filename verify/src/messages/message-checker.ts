@@ -1,4 +1,4 @@
-/** Checks the messages in the journals of all groups (docs/internals/invariants.md, "Messages and durations"). */
+/** Checks the messages in the journals of all groups (verify/README.md, "Messages and durations"). */
 
 import { isDeepStrictEqual } from 'node:util';
 import { violated } from '@gaios/testkit/internal';

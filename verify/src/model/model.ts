@@ -1,6 +1,6 @@
 /**
  * The model checker: explores every schedule of the real `Replica` within bounds, breadth-first.
- * docs/internals/testing.md, "The model checker", explains how to read its reports.
+ * verify/README.md, "The model checker", explains how to read its reports.
  */
 
 import { Scripts, ScriptViolation } from './script.ts';

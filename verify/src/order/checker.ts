@@ -1,4 +1,4 @@
-/** Checks the order of one caller's calls to one group (docs/internals/invariants.md, "One caller, one order"). */
+/** Checks the order of one caller's calls to one group (verify/README.md, "One caller, one order"). */
 
 import type { Outcome } from '@gaios/sm-base';
 import { violated } from '@gaios/testkit/internal';

@@ -1,6 +1,6 @@
 /**
  * The workload `order`: callers cancel, time out, read, and repeat what they did not see, in a busy group that loses
- * connections and leaders (docs/internals/invariants.md, "One caller, one order"). Everything follows from the seed.
+ * connections and leaders (verify/README.md, "One caller, one order"). Everything follows from the seed.
  */
 
 import { violated } from '@gaios/testkit/internal';

@@ -1,4 +1,4 @@
-/** Planted bugs in callers, feeds, idempotency keys, live views and derived keys (docs/internals/invariants.md, "Callers"). */
+/** Planted bugs in callers, feeds, idempotency keys, live views and derived keys (verify/README.md, "Callers"). */
 
 import { bug, oneVoter, machine, probe, services, type ByCallers, type PlantedBug } from './bug.ts';
 

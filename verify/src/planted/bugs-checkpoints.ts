@@ -281,7 +281,7 @@ const withCrashes: ByPurges = {
 
 const SESSIONS = machine('replica/sessions');
 
-/** Planted bugs in purges (docs/internals/invariants.md, "Purges"). */
+/** Planted bugs in purges (verify/README.md, "Purges"). */
 export const purgeBugs = {
   // P1
   'purged-command-runs-again': bug('purges', 'a purged session forgets which commands have run', callers, {
@@ -360,7 +360,7 @@ export const purgeBugs = {
 const twoGroups = { voters: 3, learners: 0, spares: 0, groups: 2, faults: false } as const;
 const archive: ByArchive = { by: 'archive', name: 'archive', given: twoGroups };
 
-/** Planted bugs in the log archive (docs/internals/invariants.md, "The log archive"). */
+/** Planted bugs in the log archive (verify/README.md, "The log archive"). */
 export const archiveBugs = {
   // N3
   'piece-lost': bug(

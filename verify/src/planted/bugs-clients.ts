@@ -1,4 +1,4 @@
-/** Planted bugs in the client, its port and the recipes (docs/internals/invariants.md, "Clients and recipes"). */
+/** Planted bugs in the client, its port and the recipes (verify/README.md, "Clients and recipes"). */
 
 import { bug, machine, node, services, probe, type ByRecipes, type PlantedBug } from './bug.ts';
 

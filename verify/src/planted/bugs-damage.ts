@@ -1,4 +1,4 @@
-/** Planted bugs in finding and healing damage to a machine's database (docs/internals/invariants.md, "Damage"). */
+/** Planted bugs in finding and healing damage to a machine's database (verify/README.md, "Damage"). */
 
 import { bug, checkpoint, engine, probe, type ByDamage, type PlantedBug } from './bug.ts';
 

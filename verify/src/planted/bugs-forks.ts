@@ -1,4 +1,4 @@
-/** Planted bugs in the comparison of replicas (docs/internals/invariants.md, "Forks"). */
+/** Planted bugs in the comparison of replicas (verify/README.md, "Forks"). */
 
 import type { ProbeName } from '../probes.ts';
 import { machine, engine, probe, type ByForks, type Detector, type PlantedBug } from './bug.ts';

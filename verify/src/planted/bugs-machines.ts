@@ -1,4 +1,4 @@
-/** Planted bugs in machines (docs/internals/invariants.md, "Machines"). */
+/** Planted bugs in machines (verify/README.md, "Machines"). */
 
 import { machine, engine, services, probe, type ByJournal, type PlantedBug } from './bug.ts';
 

@@ -1,4 +1,4 @@
-/** Planted bugs in messages, their backups, and durations (docs/internals/invariants.md, "Messages and durations"). */
+/** Planted bugs in messages, their backups, and durations (verify/README.md, "Messages and durations"). */
 
 import type { Fault } from '@gaios/testkit/sim';
 import { backups, bug, machine, services, type ByBank, type PlantedBug } from './bug.ts';

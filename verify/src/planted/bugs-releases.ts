@@ -1,4 +1,4 @@
-/** Planted bugs in releases, their switches and their adoption (docs/internals/invariants.md, "Releases"). */
+/** Planted bugs in releases, their switches and their adoption (verify/README.md, "Releases"). */
 
 import { bug, engine, machine, oneVoter, probe, services, type ByReleases, type PlantedBug } from './bug.ts';
 

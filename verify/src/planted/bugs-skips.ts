@@ -1,4 +1,4 @@
-/** Planted bugs in giving up and skipping handlers (docs/internals/invariants.md, "Skips"). */
+/** Planted bugs in giving up and skipping handlers (verify/README.md, "Skips"). */
 
 import type { ProbeName } from '../probes.ts';
 import { machine, probe, services, type BySkips, type Detector, type PlantedBug } from './bug.ts';

@@ -1,4 +1,4 @@
-/** Planted bugs in strict machines on SQLite (docs/internals/invariants.md, "Typed machines"). */
+/** Planted bugs in strict machines on SQLite (verify/README.md, "Typed machines"). */
 
 import { probe, type PlantedBug } from './bug.ts';
 

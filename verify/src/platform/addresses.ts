@@ -1,4 +1,4 @@
-/** Checks that a cluster records only addresses at which another node has reached the member (docs/internals/invariants.md). */
+/** Checks that a cluster records only addresses at which another node has reached the member (verify/README.md, X12). */
 
 import type { Configuration, Member } from '@gaios/core';
 import { vacatedAddress } from '@gaios/sm-base/internal';

@@ -1,4 +1,4 @@
-/** What a cluster must reach by itself once the faults end (docs/internals/invariants.md, "A cluster that manages itself"). */
+/** What a cluster must reach by itself once the faults end (verify/README.md, "A cluster that manages itself"). */
 
 import type { Configuration } from '@gaios/core';
 import { violated } from '@gaios/testkit/internal';

@@ -1,6 +1,6 @@
 /**
  * The configurations of all groups, as the nodes write them to their disks. Checks each bootstrap and each change
- * (docs/internals/invariants.md, "A cluster that manages itself").
+ * (verify/README.md, "A cluster that manages itself").
  */
 
 import { decodeConcluded, type Configuration, type Member } from '@gaios/core';

@@ -1,6 +1,6 @@
 /**
  * The workload `platform`: a cluster that manages itself runs on a platform that knows nothing but readiness
- * (docs/internals/invariants.md, "A cluster that manages itself"). Everything follows from the seed, so the faults and
+ * (verify/README.md, "A cluster that manages itself"). Everything follows from the seed, so the faults and
  * operations of a scenario do not apply.
  */
 

@@ -1,4 +1,4 @@
-/** Checks what purges erase (docs/internals/invariants.md, "Purges"). Other checkers see to what they must keep. */
+/** Checks what purges erase (verify/README.md, "Purges"). Other checkers see to what they must keep. */
 
 import { decodeValue } from '@gaios/codec';
 import { commandsOf, decodeEntry } from '@gaios/machine';

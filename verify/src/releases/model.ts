@@ -1,6 +1,6 @@
 /**
  * Follows the history of every machine, and says what each entry may do under the release in force at its position
- * (docs/internals/invariants.md, "Releases").
+ * (verify/README.md, "Releases").
  */
 
 import { isDeepStrictEqual } from 'node:util';

@@ -1,4 +1,4 @@
-/** Checks the rules of slots from what callers have seen, and from the logs (docs/internals/invariants.md, "Slots"). */
+/** Checks the rules of slots from what callers have seen, and from the logs (verify/README.md, "Slots"). */
 
 import { ownerIn, violated, type Cut } from '@gaios/testkit/internal';
 import type { AllGroups } from '@gaios/testkit/sim';

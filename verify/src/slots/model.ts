@@ -1,5 +1,5 @@
 /**
- * A model of one slot that moves between groups (docs/internals/invariants.md, "Slots"): its states, steps and rules.
+ * A model of one slot that moves between groups (verify/README.md, "Slots"): its states, steps and rules.
  *
  * A group is atomic, since it has a log. Nothing else is. A driver reads its own row, the peer's row and a page in separate
  * steps, and may pause for ever between them. Whatever was sent stays in the network, to arrive late, twice or never.

@@ -1,5 +1,5 @@
 /**
- * A naive twin of the strict journal (docs/internals/invariants.md, "Typed machines"). It reads the log of a group, and
+ * A naive twin of the strict journal (verify/README.md, "Typed machines"). It reads the log of a group, and
  * works out each reply, each line and each dead letter. A transaction is a copy of everything.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Checks that trouble ends with its cause (docs/internals/invariants.md, "Trouble ends with its cause"). It sees only calls,
+ * Checks that trouble ends with its cause (verify/README.md, "Trouble ends with its cause"). It sees only calls,
  * events and the bytes on the wires. The cause says how much time and how many bytes the offered load needs.
  */
 

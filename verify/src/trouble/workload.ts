@@ -1,5 +1,5 @@
 /**
- * The workload `trouble`: something is slow for a while, and the trouble must end with its cause (docs/internals/invariants.md).
+ * The workload `trouble`: something is slow for a while, and the trouble must end with its cause (verify/README.md).
  * Everything follows from the seed, so the faults and operations of a scenario do not apply.
  */
 

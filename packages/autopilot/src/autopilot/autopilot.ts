@@ -1,5 +1,5 @@
 /**
- * This node's part in a cluster that manages itself (docs/internals/subsystems.md, "The autopilot"). In each round it tells
+ * This node's part in a cluster that manages itself (packages/autopilot/README.md, "The autopilot"). In each round it tells
  * its peers about itself, and if it leads group 0, it gives them their orders. It also holds up its own start and stop.
  */
 

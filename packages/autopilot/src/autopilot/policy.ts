@@ -1,5 +1,5 @@
 /**
- * Decides how a cluster that manages itself changes its members (docs/internals/subsystems.md, "The autopilot"). Each plan
+ * Decides how a cluster that manages itself changes its members (packages/autopilot/README.md, "The autopilot"). Each plan
  * keeps the rules of rules.ts. Pure.
  */
 

@@ -1,5 +1,5 @@
 /**
- * What discovered processes tell each other (docs/internals/subsystems.md, "Discovery"). A question is the asker's info,
+ * What discovered processes tell each other (packages/autopilot/README.md, "Discovery"). A question is the asker's info,
  * and an answer adds to the answerer's. Both are JSON, so that fields can be added.
  */
 

@@ -1,6 +1,6 @@
 /**
  * The start of a node with the option `discover`, before its engine runs: it finds its address, its id and its cluster
- * (docs/internals/subsystems.md, "Discovery"). The result takes the place of the options `nodeId` and `nodes`.
+ * (packages/autopilot/README.md, "Discovery"). The result takes the place of the options `nodeId` and `nodes`.
  *
  * A cluster is bootstrapped by one node, as its only voter. The others join it like any later node, so the first nodes need no
  * agreement on a list. No node is ready before the groups have more voters (autopilot/permits.ts).

@@ -1,5 +1,5 @@
 /**
- * The messages that transfer a checkpoint (docs/internals/subsystems.md, "Sending a checkpoint"). They use the bulk
+ * The messages that transfer a checkpoint (packages/checkpoint/README.md, "Sending a checkpoint"). They use the bulk
  * channel and are not seen by the replicas. The sender of a message is known from the authenticated connection.
  *
  *   receiver                                       sender

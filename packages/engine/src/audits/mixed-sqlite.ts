@@ -1,7 +1,7 @@
 /**
  * Two versions of SQLite may give different results for the same SQL. While the voters of a group have different versions, a
  * call to a machine on SQLite is confirmed by a majority, as with `confirm`. So the replica that a comparison stops has
- * acknowledged nothing that the others lack, and SQL on which the versions agree needs no pause (docs/internals/invariants.md).
+ * acknowledged nothing that the others lack, and SQL on which the versions agree needs no pause (verify/README.md, CV6).
  */
 
 import { GaiosError, unwrapRequest, wrapValue, type SMFac } from '@gaios/sm-base';

@@ -1,5 +1,5 @@
 /**
- * Checks a replay without a node against the hashes that the replicas have written to the log (docs/internals/machines.md,
+ * Checks a replay without a node against the hashes that the replicas have written to the log (packages/engine/README.md,
  * "Comparing replicas"). It takes the same rounds as they did, and meets their reports a little later.
  */
 

@@ -1,6 +1,7 @@
 /**
- * Lets a follower execute several instances together, which takes less CPU time than one by one (docs/internals/machines.md,
- * "Batches on followers"). It votes at once in any case, and waits only while nobody on its node could notice.
+ * Lets a follower execute several instances together, which takes less CPU time than one by one. It votes at once in any
+ * case, and waits only while nobody on its node could notice. So it executes at once after a recent call, and for a watcher, a
+ * live view or a listener for `executed`. Only the entries of typed machines wait.
  */
 
 import type { ChosenInstance } from '@gaios/core';

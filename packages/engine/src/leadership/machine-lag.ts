@@ -1,5 +1,5 @@
 /**
- * Which replicas lag, here and on the peers, and which are current (docs/internals/subsystems.md, "Lagging machines"). Only
+ * Which replicas lag, here and on the peers, and which are current (packages/engine/README.md, "Lagging machines"). Only
  * groups that have something left to execute are watched, and nothing is sent while none of them lags.
  *
  * A leader yields only to a voter that has said that it is current. Silence proves nothing: the peer may be busy with a

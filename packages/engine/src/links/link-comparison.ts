@@ -1,5 +1,5 @@
 /**
- * Finds out whether other voters would do better than a leader whose links are full or slow (docs/internals/subsystems.md, "Poor links").
+ * Finds out whether other voters would do better than a leader whose links are full or slow (packages/engine/README.md, "Poor links").
  * Heartbeats pass such links, so they prove too little. And the links between followers are idle, so nobody knows their rates.
  * So the leader tells its voters how much it gets delivered, and they try to deliver more than that to each other.
  *

@@ -1,5 +1,5 @@
 /**
- * Finds the links of this node that lose packets (docs/internals/subsystems.md, "Poor links"). TCP hides a loss, but delivers
+ * Finds the links of this node that lose packets (packages/engine/README.md, "Poor links"). TCP hides a loss, but delivers
  * nothing until it has sent the packet again. So this counts the heartbeat intervals in which no answer arrives. A link that is
  * only long brings an answer in every interval.
  */

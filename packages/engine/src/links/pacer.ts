@@ -1,5 +1,5 @@
 /**
- * Passes a burst of the leader's own program to the log only as fast as its links take it (docs/internals/subsystems.md, "Narrow
+ * Passes a burst of the leader's own program to the log only as fast as its links take it (packages/engine/README.md, "Narrow
  * links"). The values would wait for the links anyway. But in the log, the calls of all clients and peers would wait behind them.
  *
  * Invariant: a call waits only while the link to each voter has more to deliver than a send window, plus the batch that may wait for this

@@ -1,6 +1,6 @@
 /**
  * How long the writes of this node and of its peers take, and whether this node should stand aside because of its disk
- * (docs/internals/subsystems.md, "Slow disks"). Standing aside helps only if the others are a quorum of faster disks. If all
+ * (packages/engine/README.md, "Slow disks"). Standing aside helps only if the others are a quorum of faster disks. If all
  * disks are slow, the groups run at their speed.
  */
 

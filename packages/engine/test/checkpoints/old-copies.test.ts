@@ -1,5 +1,5 @@
 /**
- * A copy that lacks executed operations makes the checkpoint fail (docs/internals/subsystems.md, "Making a
+ * A copy that lacks executed operations makes the checkpoint fail (packages/checkpoint/README.md, "Making a
  * checkpoint"), also after a restart.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Finds the groups for the calls of a handle without a key (docs/internals/machines.md, "Keys"). Only a node has the key
+ * Finds the groups for the calls of a handle without a key (packages/services/README.md, "Keys"). Only a node has the key
  * functions, so each call asks one. It does so once: a command is repeated in its session, which belongs to one group.
  */
 

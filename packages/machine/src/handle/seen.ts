@@ -1,5 +1,5 @@
 /**
- * What the handles of one node or client have written and seen in one group (docs/internals/machines.md, "Reads from
+ * What the handles of one node or client have written and seen in one group (packages/services/README.md, "Reads from
  * nearby"). A read below `linearizable` names that position, so that no replica answers it with less.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Hashes what handlers write, so that a restart can check single entries (docs/internals/machines.md, "Unconfirmed outcomes").
+ * Hashes what handlers write, so that a restart can check single entries (packages/engine/README.md, "Unconfirmed outcomes").
  * Equal states may be reached by other writes, so replicas never compare this.
  */
 

@@ -1,4 +1,4 @@
-/** Which `static migrations` of a release run, and in which order (docs/internals/machines.md, "The order of migrations"). */
+/** Which `static migrations` of a release run, and in which order (packages/machine/README.md, "The order of migrations"). */
 
 import { printable } from '@gaios/sm-base';
 import type { MigrationsCompared } from '../strict/user-state.ts';

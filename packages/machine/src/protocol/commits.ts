@@ -1,4 +1,4 @@
-/** How a node lets the batches of a machine with a database share a commit (docs/internals/machines.md, "Commits on SQLite"). */
+/** How a node lets the batches of a machine with a database share a commit (packages/sm-sqlite/README.md, "Commits on SQLite"). */
 
 import type { Clock } from '@gaios/sm-base';
 

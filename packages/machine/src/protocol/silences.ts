@@ -1,4 +1,4 @@
-/** How a view that may have blocked a node is sent again (docs/internals/machines.md, "Readers"). */
+/** How a view that may have blocked a node is sent again (packages/services/README.md, "Readers"). */
 
 import { GaiosError, printable } from '@gaios/sm-base';
 

@@ -1,5 +1,5 @@
 /**
- * Hashes what a machine's entries lead to, so that replicas can be compared (docs/internals/machines.md, "Comparing
+ * Hashes what a machine's entries lead to, so that replicas can be compared (packages/engine/README.md, "Comparing
  * replicas"). It stands between the rules of execution and the store. Each kind of outcome has a hash of its own, and
  * of a timer only its last value in an entry counts, so a handler may reach the same outcomes in another order.
  */

@@ -1,4 +1,4 @@
-/** Executes a `purge` entry (docs/internals/machines.md, "Purges"). The rules are the same for all classes. */
+/** Executes a `purge` entry (packages/operations/README.md, "Purges"). The rules are the same for all classes. */
 
 import type { Slices } from '@gaios/sm-base';
 import type { PurgeEntry } from '../protocol/entry-kinds.ts';

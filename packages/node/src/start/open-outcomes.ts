@@ -1,4 +1,4 @@
-/** The file `gaios.outcomes` of a node that runs on a real folder (docs/internals/machines.md, "Unconfirmed outcomes"). */
+/** The file `gaios.outcomes` of a node that runs on a real folder (packages/engine/README.md, "Unconfirmed outcomes"). */
 
 import { closeSync, constants, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';

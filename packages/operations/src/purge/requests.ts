@@ -1,4 +1,4 @@
-/** What the node that runs a purge asks of the members (docs/internals/machines.md, "Purges"). */
+/** What the node that runs a purge asks of the members (packages/operations/README.md, "Purges"). */
 
 export const PURGE_TOPIC = 'purge';
 

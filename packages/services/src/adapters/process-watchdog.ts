@@ -1,5 +1,5 @@
 /**
- * The watchdog of a real process (docs/internals/machines.md, "The watchdog"). A handler costs a few writes to shared
+ * The watchdog of a real process (packages/services/README.md, "The watchdog"). A handler costs a few writes to shared
  * memory. Only one that runs for more than about 100 ms is noted in the data folder.
  */
 

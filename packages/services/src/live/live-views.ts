@@ -1,5 +1,5 @@
 /**
- * Answers the watchers of one machine's views (docs/internals/machines.md, "Live views"). Each request passes a read
+ * Answers the watchers of one machine's views (packages/services/README.md, "Live views"). Each request passes a read
  * barrier, and gets only a result that includes what the machine had then. So a result never goes back, whichever node
  * gave the last one.
  */

@@ -1,5 +1,5 @@
 /**
- * Keeps the number of groups that a machine's keys are spread over from ever changing (docs/internals/machines.md, "Keys").
+ * Keeps the number of groups that a machine's keys are spread over from ever changing (packages/services/README.md, "Keys").
  * Group 0 registers the first number. Each group of a class with `static groups` also records it with its version.
  */
 

@@ -1,4 +1,4 @@
-/** The node's side of reads from nearby (docs/internals/machines.md, "Reads from nearby"). */
+/** The node's side of reads from nearby (packages/services/README.md, "Reads from nearby"). */
 
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';

@@ -1,5 +1,5 @@
 /**
- * How the node runs the steps of a `SqliteStateMachine` at their place of the log (docs/internals/machines.md, "Steps of a SqliteStateMachine").
+ * How the node runs the steps of a `SqliteStateMachine` at their place of the log (packages/sm-sqlite/README.md, "Steps of a SqliteStateMachine").
  */
 
 /** What the log has fixed about a machine's steps, as of the end of an instance. */

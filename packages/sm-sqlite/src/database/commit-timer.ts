@@ -1,5 +1,5 @@
 /**
- * Decides how long batches wait for their commit (docs/internals/machines.md, "Commits on SQLite"). A commit writes each
+ * Decides how long batches wait for their commit (packages/sm-sqlite/README.md, "Commits on SQLite"). A commit writes each
  * changed page once, so rare commits save work. But a commit blocks the event loop. SQLite does not tell how many pages
  * are dirty, so the wait is extended only if the page cache, which holds them, is small.
  */

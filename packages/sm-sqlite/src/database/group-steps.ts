@@ -1,5 +1,5 @@
 /**
- * The `migrations` of a `SqliteStateMachine` in one group (docs/internals/machines.md, "Steps of a SqliteStateMachine"). A step
+ * The `migrations` of a `SqliteStateMachine` in one group (packages/sm-sqlite/README.md, "Steps of a SqliteStateMachine"). A step
  * with a version runs at that version's entry of the log. Any other step runs as soon as the steps before it have run, and so
  * must not depend on rows.
  */

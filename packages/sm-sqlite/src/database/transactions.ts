@@ -1,5 +1,5 @@
 /**
- * Begins and commits the transactions of a database (docs/internals/machines.md, "Commits on SQLite"). The group's log is
+ * Begins and commits the transactions of a database (packages/sm-sqlite/README.md, "Commits on SQLite"). The group's log is
  * the durable record, so a batch may wait for the commit of later ones.
  *
  * A batch that fails rolls the whole transaction back, and after some errors SQLite does that by itself. The waiting

@@ -1,5 +1,5 @@
 /**
- * The recent changes of sessions and their replies (docs/internals/machines.md, "The session journal"): records that are
+ * The recent changes of sessions and their replies (packages/sm-sqlite/README.md, "The session journal"): records that are
  * only appended, and what they add up to. Most replies are confirmed within moments, so they never reach their table.
  *
  * The stored form has `JOURNAL_BYTES`: a CRC-32 of the rest, each record after its length in two bytes, and then zeros.

@@ -1,4 +1,4 @@
-/** Planted bugs in the order across groups (docs/internals/invariants.md, "Order across groups"). */
+/** Planted bugs in the order across groups (verify/README.md, "Order across groups"). */
 
 import { bug, engine, type ByBackups, type PlantedBug } from '../bug.ts';
 

@@ -1,4 +1,4 @@
-/** Planted leaks, and schedules that stop (docs/internals/invariants.md, "Leftovers" and "Long runs"). */
+/** Planted leaks, and schedules that stop (verify/README.md, "Leftovers" and "Long runs"). */
 
 import {
   backups,

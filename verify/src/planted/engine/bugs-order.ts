@@ -1,4 +1,4 @@
-/** Planted bugs in the order of one caller's calls (docs/internals/invariants.md, "One caller, one order"). */
+/** Planted bugs in the order of one caller's calls (verify/README.md, "One caller, one order"). */
 
 import { FIRST_LEDGER, ON_BYTES, SECOND_LEDGER } from '../../order/machines.ts';
 import type { OrderPlan } from '../../order/workload.ts';

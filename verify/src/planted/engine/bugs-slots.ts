@@ -1,4 +1,4 @@
-/** Planted bugs in the moves of slots (docs/internals/invariants.md, "Slots"). */
+/** Planted bugs in the moves of slots (verify/README.md, "Slots"). */
 
 import { bug, engine, probe, services, type BySlots, type PlantedBug } from '../bug.ts';
 

@@ -1,4 +1,4 @@
-/** Planted bugs that take a slow disk or slow code for dead (docs/internals/invariants.md, "Trouble ends with its cause"). */
+/** Planted bugs that take a slow disk or slow code for dead (verify/README.md, "Trouble ends with its cause"). */
 
 import type { SlowDisks } from '../../trouble/slow-disks.ts';
 import { bug, core, engine, probe, threads, type ByTrouble, type PlantedBug } from '../bug.ts';

@@ -1,4 +1,4 @@
-/** Planted bugs in the versions of machines on bytes (docs/internals/invariants.md, "Versions of a StateMachine"). */
+/** Planted bugs in the versions of machines on bytes (verify/README.md, "Versions of a StateMachine"). */
 
 import { bug, engine, probe, services, threads, type ByVersions, type PlantedBug } from '../bug.ts';
 

@@ -1,6 +1,6 @@
 /**
  * The generations of all groups, as the nodes write them to their disks. Checks that a repair leaves one history, and
- * destroys none (docs/internals/invariants.md, "A cluster that manages itself").
+ * destroys none (verify/README.md, "A cluster that manages itself").
  */
 
 import type { Configuration } from '@gaios/core';

@@ -1,6 +1,6 @@
 /**
  * Each program writes to the journals of its own replicas, so it is known which generation has acknowledged an entry.
- * Checks what becomes of those entries (docs/internals/invariants.md, "A cluster that manages itself").
+ * Checks what becomes of those entries (verify/README.md, "A cluster that manages itself").
  */
 
 import { violated } from '@gaios/testkit/internal';

@@ -1,4 +1,4 @@
-/** Checks that no node deletes the last copy of anything that was chosen (docs/internals/invariants.md, "Deletions"). */
+/** Checks that no node deletes the last copy of anything that was chosen (verify/README.md, "Deletions"). */
 
 import { violated } from '@gaios/testkit/internal';
 

@@ -1,5 +1,5 @@
 /**
- * Checks the transfer of checkpoints on the wire, and what may be deleted meanwhile (docs/internals/subsystems.md). A
+ * Checks the transfer of checkpoints on the wire, and what may be deleted meanwhile (packages/checkpoint/README.md). A
  * receiver must not ask for another checkpoint while it receives one, and must take one checkpoint from one sender. The
  * sender must keep its log behind the checkpoint until the receiver has caught up.
  */

@@ -1,5 +1,5 @@
 /**
- * The hashes of the entries that this node has executed, and that no round has confirmed yet (docs/internals/machines.md,
+ * The hashes of the entries that this node has executed, and that no round has confirmed yet (packages/engine/README.md,
  * "Unconfirmed outcomes"). All groups share one file, which is a ring of records, and is never synced.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Runs the users' functions that serve a single call, watcher or effect (docs/internals/machines.md, "Code outside the log").
+ * Runs the users' functions that serve a single call, watcher or effect (packages/services/README.md, "Code outside the log").
  * Each of these moves on to the next node when one hangs. A time limit costs more than most calls, so only suspects and key
  * functions get one, and calls that arrive together share it.
  */

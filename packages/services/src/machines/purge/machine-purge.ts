@@ -1,4 +1,4 @@
-/** What a node does for one machine in a purge (docs/internals/machines.md, "Purges"). */
+/** What a node does for one machine in a purge (packages/operations/README.md, "Purges"). */
 
 import { allChannels, isNew } from '@gaios/machine';
 import { resultOf } from '@gaios/machine/caller';

@@ -1,4 +1,4 @@
-/** Tries a release on this node's replica of one machine, and keeps the verdict (docs/internals/machines.md, "Trials"). */
+/** Tries a release on this node's replica of one machine, and keeps the verdict (packages/services/README.md, "Trials"). */
 
 import { votersOf } from '@gaios/core';
 import { sleep, type ServedGroup } from '@gaios/engine/internal';

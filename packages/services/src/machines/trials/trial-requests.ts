@@ -1,5 +1,5 @@
 /**
- * Asks for the trial of a migration in one group, and waits for its verdict (docs/internals/machines.md, "Trials"). Every
+ * Asks for the trial of a migration in one group, and waits for its verdict (packages/services/README.md, "Trials"). Every
  * node asks the same voter, so a new leader finds the verdict that its predecessor has asked for.
  */
 

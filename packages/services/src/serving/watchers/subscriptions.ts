@@ -1,5 +1,5 @@
 /**
- * Hands a machine's events to the watchers of its feeds (docs/internals/machines.md, "Feeds"). A subscription outlasts its
+ * Hands a machine's events to the watchers of its feeds (packages/services/README.md, "Feeds"). A subscription outlasts its
  * requests, and keeps its own events. So the machine may drop any number of other events while a watcher is busy. Nothing
  * depends on a subscription: without one, a watcher searches the events that the machine keeps.
  */
