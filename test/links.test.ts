@@ -60,6 +60,13 @@ test('the site redirects only from pages that are gone, and to places that exist
   expect(brokenLinks('docs/README.md', links.join())).toEqual([]);
 });
 
+test("the templates' READMEs link to the installed manual", () => {
+  const readmes = files.filter((path) => path.endsWith('/README.md.template'));
+  const text = readmes.map(read).join('\n');
+  expect(text).toContain('](node_modules/gaios/docs/');
+  expect(brokenLinks('README.md', text.replaceAll('](node_modules/gaios/', ']('))).toEqual([]);
+});
+
 test('no link of the installed package leads out of it', () => {
   // npm always adds the first two. `gaios init` packs the list again, and expands no patterns.
   const packed = ['README.md', 'LICENSE', ...JSON.parse(read('package.json')).files];
@@ -78,6 +85,7 @@ test('no link of the installed package leads out of it', () => {
 test('the table of contents has every page of the manual once, in the form that the sidebar is made from', () => {
   const lines = read('docs/README.md')
     .replace(/^[^]*?^## /m, '## ')
+    .replace(/^## Imports$[^]*/m, '')
     .split('\n');
   const entries = lines.filter((line) => line !== '' && !line.startsWith('## '));
   const listed = entries.map((line) => posix.join('docs', /^- \[.+?\]\((\S+\.md)\): \S/.exec(line)![1]));

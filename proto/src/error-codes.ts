@@ -6,7 +6,7 @@ export const errorCodes = {
    * The node did not accept the token. It is missing, wrong or expired.
    *
    * What to do: Pass a valid `token`. If your tokens expire, pass a function that returns a fresh one
-   * (docs/callers.md).
+   * (docs/clients.md).
    */
   UNAUTHENTICATED: 'the token is missing or wrong',
   /**

@@ -11,7 +11,6 @@ export const API_PAGES = [
   {
     file: 'engine',
     title: 'The engine',
-    about: '`StateMachine`, `SMCtx`, `SMFac`, and the calls of `Node` for them',
     introduction: `[The \`StateMachine\` class](../state-machines.md) is the guide to these classes, and [Requests](../requests.md) to the calls of
 \`Node\` that follow them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). ${NOTE}`,
     sections: [
@@ -69,7 +68,6 @@ export const API_PAGES = [
   {
     file: 'machines',
     title: 'Writing a typed machine',
-    about: '`StrictMachine`, `StrictSqliteMachine`, and what their handlers use',
     introduction: `[Machines](../machines.md) is the guide to these classes. ${NOTE}`,
     sections: [
       {
@@ -112,7 +110,6 @@ export const API_PAGES = [
   {
     file: 'calling',
     title: 'Handles and clients',
-    about: '`Handle`, `watch`, `CallError` and `connect`',
     introduction: `You get a handle from a [node](node.md) or from a [client](#client). \`Handle\`, watching, rejections and React are for typed
 machines. A \`StateMachine\` has a [\`StateMachineHandle\`](engine.md#statemachinehandle), with the same options and errors.
 ${NOTE}`,
@@ -149,7 +146,6 @@ ${NOTE}`,
   {
     file: 'node',
     title: 'Running a node',
-    about: '`Node`: effects, the port for clients, backups, members and groups',
     introduction: `This page is for both layers. A node's [options](options.md) and [events](events.md) have pages of their own, and so do
 [proposals, reads and masters](engine.md). ${NOTE}`,
     sections: [
@@ -200,7 +196,6 @@ ${NOTE}`,
   {
     file: 'recipes',
     title: 'Recipes',
-    about: 'locks, elections, queues and maps',
     introduction: `[Locks, elections, queues and maps](../recipes.md) is the guide to these classes. A node also needs their machines, which
 \`gaios/recipes\` exports. The guide also says [how late writes and wrong clocks affect \`expiresAt\`](../recipes.md#dates-and-clocks).
 ${NOTE}`,
@@ -227,7 +222,6 @@ ${NOTE}`,
   {
     file: 'testing',
     title: 'The testkit',
-    about: '`TestMachines`, `simulate` and `TestCluster`',
     introduction: `There is a guide to these tools [for a \`StateMachine\`](../testing-state-machines.md), and one [for typed machines](../testing.md).
 \`simulate\` and \`TestCluster\` are for both layers. ${NOTE}`,
     sections: [

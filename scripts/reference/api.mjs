@@ -35,10 +35,10 @@ const isForUsers = ({ name, declarations = [] }) =>
     (each) => has(each, ts.ModifierFlags.Private) || (name === 'kind' && ts.isLiteralTypeNode(each.type)),
   );
 
-/** Returns the name of each file, what the index says about it, and its text. */
+/** Returns the name of each file, and its text. */
 export const apiPages = (declarations, complain) => {
   const api = new Api(declarations, complain);
-  return API_PAGES.map((each) => [each.file, each.about, api.page(each)]);
+  return API_PAGES.map((each) => [each.file, api.page(each)]);
 };
 
 class Api {

@@ -48,7 +48,7 @@ export default defineConfig({
       { text: 'Get started', link: '/docs/getting-started' },
       { text: 'Contents', link: '/docs/README' },
       { text: 'Recover', link: '/docs/recovery' },
-      { text: 'Reference', link: '/docs/reference' },
+      { text: 'Reference', link: '/docs/README#reference' },
     ],
     sidebar: sections.map(({ title, pages }, index) => ({
       text: title,

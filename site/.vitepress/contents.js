@@ -18,4 +18,5 @@ export const sections = readFileSync(`${root}docs/README.md`, 'utf8')
         summary: summary.replaceAll(/\s+/g, ' ').trim(),
       }),
     ),
-  }));
+  }))
+  .filter(({ pages }) => pages.length > 0);

@@ -1,17 +1,30 @@
 /** Nodes of earlier versions print the names of pages that have since become parts of other pages. */
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 
 /** From a former page of docs/ to its place now. */
 export const REDIRECTS = {
+  callers: 'clients#callers',
   checkpoints: 'capacity#checkpoints',
   console: 'operating#the-console',
   embedding: 'server#a-node-in-your-own-program',
+  'getting-rows-back': 'data#getting-rows-back',
+  http: 'clients#http',
+  'import-export': 'data#import',
   installing: 'server#installing',
+  'looking-at-data': 'data#looking-at-data',
   monitoring: 'operating#metrics',
   overload: 'capacity#overload',
   'point-in-time': 'backups#going-back-to-a-point-in-time',
+  postgres: 'data#from-postgres',
+  reference: 'README#reference',
+  'reference/hangs': 'failures#other-code-that-hangs',
+  'reference/imports': 'README#imports',
+  'reference/json': 'clients#values-in-json',
   scaling: 'membership#more-nodes-than-replicas',
+  terminal: 'data#calling-from-a-terminal',
+  'web-application': '../examples/web/README',
+  'web-backend': 'getting-started#installation',
   zones: 'membership#zones-and-regions',
 };
 
@@ -29,5 +42,8 @@ const pageFor = (place) => {
 
 export const writeRedirects = (outDir) => {
   for (const [former, place] of Object.entries(REDIRECTS))
-    writeFileSync(join(outDir, 'docs', `${former}.html`), pageFor(place));
+    writeFileSync(
+      join(outDir, 'docs', `${former}.html`),
+      pageFor(posix.relative(posix.dirname(former), place)),
+    );
 };

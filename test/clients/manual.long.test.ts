@@ -1,4 +1,4 @@
-/** docs/recipes.md and docs/callers.md as a user follows them, in a folder that has the package `gaios`. Needs a build. */
+/** docs/recipes.md and docs/clients.md as a user follows them, in a folder that has the package `gaios`. Needs a build. */
 
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -75,7 +75,9 @@ test(
       import { performer } from 'gaios';
       import { Mail } from './notes.mjs';
       export const performers = [performer(Mail, 'letter', (to) => console.log('a letter to ' + to))];`;
-    const [module, notes] = codeBlocks('docs/callers.md', 'js');
+    const [module, notes] = codeBlocks('docs/clients.md', 'js').filter((block) =>
+      /^\/\/ \w+\.mjs\n/.test(block),
+    );
     project.write('server.mjs', module + performers);
     project.write('notes.mjs', notes + mail);
     const [peer, clients] = [await freePort(), await freePort()];

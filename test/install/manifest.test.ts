@@ -67,7 +67,7 @@ test('it has the name and version of packages/node, which is what the workspace 
 });
 
 test('the table of imports lists every subpath, with its separate package', () => {
-  const guide = readFileSync(join(root, 'docs/reference/imports.md'), 'utf8');
+  const guide = readFileSync(join(root, 'docs/README.md'), 'utf8');
   const listed = [...guide.matchAll(/^\| `gaios\/(\S+)` .*\| `(\S+)` +\|$/gm)].map((row) => row.slice(1));
   expect(Object.fromEntries(listed)).toEqual(Object.fromEntries(subpathEntries()));
 });

@@ -1,4 +1,4 @@
-/** Follows docs/postgres.md with a real PostgreSQL. In place of an installation, the project links to this workspace. */
+/** Follows docs/data.md, "From Postgres", with a real PostgreSQL. In place of an installation, the project links to this workspace. */
 
 import { execFileSync } from 'node:child_process';
 import {
@@ -19,9 +19,9 @@ import { afterAll, expect } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { closeAll, closesLater } from '@gaios/test-harness/alone';
 import { needs, postgresFolder } from '../support/needs.ts';
+import { MACHINE, SCHEMA, STEPS, TABLE } from './postgres-steps.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 
-const PAGE = 'docs/postgres.md';
 const NOBODY = 65_534;
 const ROWS = `INSERT INTO customers VALUES
     (1, 'zoë@example.com', E'a, "b"\\nc', true, 19.99, '{"x,y",z}', '2030-01-31 13:00:00.123456+01'),
@@ -80,15 +80,16 @@ needs('postgres', 'openssl')(
   'a dump becomes one node, and then three',
   async () => {
     const movePorts = await freePorts();
-    const blocks = codeBlocks(PAGE, 'sh').map((block) =>
-      movePorts(block).replaceAll('npx gaios', 'node_modules/.bin/gaios'),
+    const copy = codeBlocks('docs/data.md', 'sh').find((block) => block.includes('pg_restore'))!;
+    const { init, generate, script, single, load, restart, learners, add, call } = Object.fromEntries(
+      Object.entries(STEPS).map(([name, step]) => [
+        name,
+        movePorts(step).replaceAll('npx gaios', 'node_modules/.bin/gaios'),
+      ]),
     );
-    expect(blocks).toHaveLength(10);
-    const [copy, init, generate, script, single, load, restart, learners, add, call] = blocks;
-    const [table, machine] = codeBlocks(PAGE, 'ts');
 
     const parent = new Project(newFolder(), startPostgres());
-    parent.write('shop.sql', codeBlocks(PAGE, 'sql')[0] + ROWS);
+    parent.write('shop.sql', SCHEMA + ROWS);
     await parent.run('psql postgres -v ON_ERROR_STOP=1 -f shop.sql && pg_dump -Fc -f shop.dump postgres');
     await parent.run(copy);
 
@@ -99,8 +100,8 @@ needs('postgres', 'openssl')(
     );
     const project = parent.within('shop');
     await link(project);
-    appendFileSync(join(project.folder, 'src/schema.ts'), table);
-    project.write('src/machines.ts', machine);
+    appendFileSync(join(project.folder, 'src/schema.ts'), TABLE);
+    project.write('src/machines.ts', MACHINE);
     project.write('src/server.ts', movePorts(readFileSync(join(project.folder, 'src/server.ts'), 'utf8')));
     await project.run(generate);
     await project.run(`node ${root}node_modules/typescript/bin/tsc`);

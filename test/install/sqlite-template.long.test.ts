@@ -13,7 +13,7 @@ import { needs } from '../support/needs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 
 const LONG_MS = 300_000;
-const GUIDE = 'docs/web-backend.md';
+const GUIDE = 'packages/cli/templates/sqlite/README.md.template';
 let scratch, project, moved;
 const read = (file) => readFileSync(join(project.folder, file), 'utf8');
 
@@ -88,20 +88,16 @@ needs('chromium')(
   LONG_MS,
 );
 
-test('the code of the guide to a web backend is that of the template', () => {
-  const unindented = (text) => text.replaceAll(/^ +/gm, '');
-  const sources = ['api', 'errors', 'orders', 'server'].map((name) => read(`src/${name}.ts`)).join('');
-  expect(codeBlocks(GUIDE, 'ts').length).toBeGreaterThan(9);
-  for (const block of codeBlocks(GUIDE, 'ts'))
-    expect(unindented(sources)).toContain(unindented(moved(block)));
-});
-
 needs('curl')(
-  'the routes answer as the guide says, refuse bad requests, and finish a request when the node stops',
+  'the routes answer as its README says, refuse bad requests, and finish a request when the node stops',
   async () => {
     const dev = project.start(moved('exec gaios dev src/server.ts --port 7100'));
     await dev.prints(/ws:\/\/\S+\n/);
-    const script = moved(codeBlocks(GUIDE, 'sh').slice(1).join('')).replace('npx gaios', 'gaios');
+    const script = moved(
+      codeBlocks(GUIDE, 'sh')
+        .filter((block) => block.includes('curl -s'))
+        .join(''),
+    ).replace('npx gaios', 'gaios');
     const shown = [...script.matchAll(/^# (.*)/gm)].map(([, line]) =>
       line.replaceAll(/[[\]{}.]/g, '\\$&').replace('…', '[^}]*'),
     );
@@ -170,9 +166,15 @@ needs('curl')(
 test(
   'deleted rows come back as the manual says, while the shop serves',
   async () => {
-    const page = 'docs/getting-rows-back.md';
-    const [, dump, exporting, importing, correcting] = codeBlocks(page, 'sh');
-    expect(read('src/corrections.ts').replaceAll(/^ {2}/gm, '')).toContain(codeBlocks(page, 'ts')[0]);
+    const page = 'docs/data.md';
+    const blockWith = (language, words) => codeBlocks(page, language).find((block) => block.includes(words));
+    const [dump, exporting, importing, correcting] = [
+      'log dump',
+      'export Shop',
+      'import Shop correct',
+      'call Shop correct',
+    ].map((words) => blockWith('sh', `gaios ${words}`));
+    expect(read('src/corrections.ts').replaceAll(/^ {2}/gm, '')).toContain(blockWith('ts', 'correct = '));
     for (const name of ['secret', 'staff', 'operator']) project.write(name, name.repeat(8));
     const node = project.start(
       moved(`OPERATOR_TOKEN_FILE=operator exec gaios serve src/server.ts --node-id 1 --nodes 1=127.0.0.1:7101 \

@@ -1,11 +1,11 @@
-/** The program of docs/web-application.md, with the real Express, in three processes. */
+/** The program of examples/web/README.md, with the real Express, in three processes. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { archive, install, LONG_MS } from './installation.ts';
 import { codeBlocks, freePorts, type Running } from './project.ts';
 
-const PAGE = 'docs/web-application.md';
+const PAGE = 'examples/web/README.md';
 
 /** Resolves with the first result that is truthy. */
 const poll = async <T>(what: string, attempt: () => T | Promise<T>): Promise<T> => {

@@ -15,7 +15,7 @@ import { needs } from '../support/needs.ts';
 const LIMIT_MS = 900_000;
 /** All processes end with the first one of their pid namespace. */
 const UNSHARE = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
-const APP = codeBlocks('docs/web-application.md', 'js')[0];
+const APP = codeBlocks('examples/web/README.md', 'js')[0];
 const SERVER = `import { MapMachine } from 'gaios/recipes';
 export const stateMachines = () => [new MapMachine()];`;
 const IMAGES = {

@@ -1,4 +1,4 @@
-/** One replica: the application of docs/web-application.md, with logins, a rate limit and a cache. */
+/** One replica: the application of examples/web/README.md, with logins, a rate limit and a cache. */
 // oxlint-disable oxc/no-async-endpoint-handlers -- Express 5 handles their rejections
 
 import { randomInt } from 'node:crypto';

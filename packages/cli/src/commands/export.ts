@@ -1,4 +1,4 @@
-/** `gaios export`: writes the data of a machine as a plain SQLite or JSON file (docs/import-export.md). */
+/** `gaios export`: writes the data of a machine as a plain SQLite or JSON file (docs/data.md). */
 
 import { Option } from 'commander';
 import { longTimeoutOption } from '../admin/long-call.ts';

@@ -1,4 +1,4 @@
-/** Converts the text of a cell to tagged JSON (docs/http.md) of one type. Text that has two readings is refused. */
+/** Converts the text of a cell to tagged JSON (docs/clients.md) of one type. Text that has two readings is refused. */
 
 import { JSON_TOKENS } from './json-rows.ts';
 

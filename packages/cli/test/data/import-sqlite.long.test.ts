@@ -1,4 +1,4 @@
-/** `gaios import` from SQLite files, and the example of docs/import-export.md. */
+/** `gaios import` from SQLite files, and the example of docs/data.md. */
 
 import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -10,13 +10,34 @@ import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { temporaryFolder } from '@gaios/test-harness/repair-folders';
 import { gaios } from '@gaios/test-harness/command';
 
-const page = readFileSync(new URL('../../../../docs/import-export.md', import.meta.url), 'utf8');
-const section = page.slice(page.indexOf('### Keys that form a cycle'), page.indexOf('## Export'));
+const page = readFileSync(new URL('../../../../docs/data.md', import.meta.url), 'utf8');
+const section = page.slice(page.indexOf('### From SQLite'), page.indexOf('### From Postgres'));
+
+const TABLES = `CREATE TABLE teams (id INTEGER PRIMARY KEY, name TEXT NOT NULL, lead_id INTEGER REFERENCES people);
+     CREATE TABLE people (id INTEGER PRIMARY KEY, team_id INTEGER NOT NULL REFERENCES teams, photo BLOB)`;
 
 const MACHINES = `import { StrictMachine, unchecked } from 'gaios';
 import { StrictSqliteMachine } from 'gaios/sqlite';
 import { z } from 'zod';
-${/```ts\n(.*?)\}\n```/s.exec(section)[1]}
+const Team = z.object({ id: z.int(), name: z.string() });
+const Person = z.object({ id: z.int(), teamId: z.int(), photo: z.instanceof(Uint8Array).nullable() });
+const Lead = z.object({ id: z.int(), leadId: z.int().nullable() });
+
+export class Company extends StrictSqliteMachine {
+  static smId = 1;
+  migrations = [
+    ${JSON.stringify(TABLES)},
+  ];
+
+  addTeams = this.command(z.array(Team), (rows) => {
+    for (const row of rows) this.database.run('INSERT INTO teams VALUES (:id, :name, NULL)', row);
+  });
+  addPeople = this.command(z.array(Person), (rows) => {
+    for (const row of rows) this.database.run('INSERT INTO people VALUES (:id, :teamId, :photo)', row);
+  });
+  setLeads = this.command(z.array(Lead), (rows) => {
+    for (const row of rows) this.database.run('UPDATE teams SET lead_id = :leadId WHERE id = :id', row);
+  });
   all = this.view(() => this.database.arrays('SELECT * FROM people JOIN teams ON teams.id = team_id ORDER BY people.id'));
 }
 const Item = z.object({
@@ -63,7 +84,7 @@ beforeEach(() => {
 afterAll(closeAll);
 
 test('the manual imports keys that form a cycle', async () => {
-  create(`${/`(CREATE TABLE teams.*?)`/s.exec(section)[1]}; PRAGMA foreign_keys = OFF;
+  create(`${TABLES}; PRAGMA foreign_keys = OFF;
     INSERT INTO teams VALUES (1, 'north', 8), (2, 'south', NULL); INSERT INTO people VALUES (7, 2, NULL), (8, 1, x'00ff')`).close();
   for (const [, line] of section.matchAll(/^gaios (.*)$/gm)) {
     const args = Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word.replace('old.db', path));

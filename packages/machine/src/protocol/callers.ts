@@ -1,4 +1,4 @@
-/** Who makes a call (docs/callers.md). */
+/** Who makes a call (docs/clients.md). */
 
 import { encodeValue } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';

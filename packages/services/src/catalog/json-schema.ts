@@ -22,7 +22,7 @@ const objectOf = (tag: string, value: JsonSchema): JsonSchema => ({
 
 const BASE64 = { type: 'string', contentEncoding: 'base64' };
 
-/** The tags of docs/http.md. `parts` describe the elements of a set, or the keys and values of a map. */
+/** The tags of docs/clients.md. `parts` describe the elements of a set, or the keys and values of a map. */
 const tagged = (
   type: unknown,
   [first = {}, second = {}]: readonly JsonSchema[] = [],

@@ -1,4 +1,4 @@
-/** The OpenAPI 3.1 document of the client port (docs/http.md). Results have no schemas, so they are not described. */
+/** The OpenAPI 3.1 document of the client port (docs/clients.md). Results have no schemas, so they are not described. */
 
 import type { ListedMachine, ListedMember } from './catalog.ts';
 import { mapSchemas, type JsonSchema } from './json-schema.ts';

@@ -1,5 +1,5 @@
 /**
- * Keeps one subject from taking all of something that the clients of a node share (docs/callers.md, "Quotas"). A fixed
+ * Keeps one subject from taking all of something that the clients of a node share (docs/clients.md, "Quotas"). A fixed
  * quota would waste the rest where one service is the only client. So only the last tenth is rationed.
  */
 

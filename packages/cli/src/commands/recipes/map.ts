@@ -1,4 +1,4 @@
-/** `gaios map`: reads, changes and watches the replicated map (docs/terminal.md). */
+/** `gaios map`: reads, changes and watches the replicated map (docs/data.md). */
 
 import { ReplicatedMap, type MapEvent } from '@gaios/recipes/client';
 import { printable } from '@gaios/sm-base';
