@@ -6,8 +6,8 @@
 
 import { Script } from 'node:vm';
 import type { Schema } from '../protocol/members.ts';
-import type { Definition } from '../replica/definition.ts';
-import type { CallableMember, Member } from '../replica/members.ts';
+
+type Members = ReadonlyMap<string, object>;
 
 /** The start of `add = this.command(…`, up to the schema. */
 const FIELD = /(?<![\w$#])(\.?)([\w$]+)\s*=\s*this\.(?:command|view)\(/g;
@@ -18,7 +18,7 @@ export class SharedSchemas {
   readonly #byClass = new WeakMap<object, ReadonlyMap<string, Schema>>();
 
   /** Call it right after the object was constructed. @throws GaiosError INVALID_ARGUMENT if its members are invalid */
-  giveTo({ machine, members }: Definition): void {
+  giveTo({ machine, members }: { readonly machine: object; readonly members: Members }): void {
     let schemas = this.#byClass.get(machine.constructor);
     if (schemas === undefined)
       this.#byClass.set(machine.constructor, (schemas = schemasWithoutObject(machine.constructor, members)));
@@ -26,10 +26,10 @@ export class SharedSchemas {
   }
 }
 
-const schemasWithoutObject = (Class: object, members: ReadonlyMap<string, Member>): Map<string, Schema> => {
+const schemasWithoutObject = (Class: object, members: Members): Map<string, Schema> => {
   const schemas = new Map<string, Schema>();
   for (const [name, source] of sourcesOfFields(Class)) {
-    const { schema, handler } = (members.get(name) ?? {}) as Partial<CallableMember>;
+    const { schema, handler } = (members.get(name) ?? {}) as { schema?: Schema; handler?: object };
     if (schema === undefined || handler === undefined) continue;
     // The schema ends where the handler begins. That also shows that the member comes from this field.
     const end = source.indexOf(textOf(handler));
