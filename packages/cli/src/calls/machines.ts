@@ -18,9 +18,17 @@ export interface FoundMachine {
   readonly groups: number | undefined;
   readonly offersWatch: () => Promise<boolean>;
   /** What a client needs in order to make a handle. */
-  readonly identify: () => Promise<{ readonly smId: number; readonly isTyped: boolean }>;
+  readonly identify: () => Promise<{ readonly smId: number; readonly hasSlots: boolean }>;
   /** Path and query for one of its members. @throws CliError usage if the group is not named as the machine needs it */
   readonly requestFor: (name: string, groupIdx?: number) => Required<Pick<PortRequest, 'path' | 'query'>>;
+}
+
+/** The answer to `GET /machines/<machine>`. Gaios 0.11.0 gives no `smId`, and has no slots. */
+interface Description {
+  readonly members?: MemberDescription[];
+  readonly groups?: number;
+  readonly smId?: number;
+  readonly hasSlots?: true;
 }
 
 /** `wanted` is an `smName` or an `smId`. People also type the name of the class, which only the list of all knows. */
@@ -45,7 +53,7 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
   const { key, groups, group: groupIdx } = flags;
   const path = `/machines/${machine}`;
   const asked = await ports
-    .json<{ members?: MemberDescription[]; groups?: number }>({ path, query: { key, groups, groupIdx } })
+    .json<Description>({ path, query: { key, groups, groupIdx } })
     .catch((error: unknown) => {
       const lacksGroups = key !== undefined && groups === undefined;
       if (!lacksGroups || !(error instanceof CliError) || error.code !== 'INVALID_ARGUMENT') throw error;
@@ -57,11 +65,11 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
   const offersWatch = async (): Promise<boolean> =>
     members.every(({ kind }) => kind !== 'feed') ||
     oneOf(await allMachines(ports), machine, groupIdx).offersWatch;
-  const identify: FoundMachine['identify'] = async () => {
-    const typed = await allMachines(ports);
-    const smId = /^\d/.test(machine) ? Number(machine) : oneOf(typed, machine, groupIdx).smId;
-    return { smId, isTyped: typed.some((each) => each.smId === smId) };
-  };
+  // The list of all is the last resort, since it needs every group.
+  const identify: FoundMachine['identify'] = async () => ({
+    smId: asked.smId ?? (Number(machine) || (await listedMachine(ports, machine, groupIdx)).smId),
+    hasSlots: asked.hasSlots === true,
+  });
   const requestFor: FoundMachine['requestFor'] = (name, group = groupIdx) => {
     const member = members.find((each) => each.name === name);
     // The node looks for the answer of a command that a release has renamed.

@@ -50,12 +50,12 @@ export const registerWatch: Register = (parent, io) => {
         // It refuses a group that is not named as the machine needs it.
         requestFor(name);
         const watched = { name, argument: parseArgument(argument ?? ''), isView: member?.kind === 'view' };
-        const { smId, isTyped } = await identify();
+        const { smId, hasSlots } = await identify();
         await withClient(
           (client, where) =>
-            (isTyped
-              ? client.machine(smId, where)
-              : client.stateMachine(smId, where)) as unknown as Watchable,
+            (hasSlots
+              ? client.stateMachine(smId, where)
+              : client.machine(smId, where)) as unknown as Watchable,
           flags,
           io,
           (handle) => follow(handle, watched, flags, io),

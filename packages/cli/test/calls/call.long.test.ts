@@ -364,6 +364,18 @@ describe('gaios watch', () => {
     });
   });
 
+  test('begins while another group is out of reach', async () => {
+    const nodes = await startNodes();
+    closesLater(() => nodes.close());
+    await nodes.node(3).createGroup({ groupIdx: 9, members: [3], kind: '' }, { timeoutMs: 30_000 });
+    await nodes.stop(3);
+    const env = envOf({ all: [nodes.node(1)] });
+    for (const machine of ['chat', '3']) {
+      const { ended } = await watch([machine, 'odd', '1', '--count', '1'], env);
+      expect(await ended).toMatchObject({ code: 0, out: '1\n' });
+    }
+  });
+
   test('says where to go on even if it has printed no event', async () => {
     const { ended, stop } = await watch(['chat', 'room', '"quiet"']);
     stop.abort();
