@@ -45,3 +45,10 @@ test.each([
     message: expect.stringContaining(message),
   });
 });
+
+test('a fixture may have members of its own', () => {
+  const titles: string[] = [];
+  const framework = { describe: (_, body) => body(), it: (title) => void titles.push(title) };
+  stateMachineConformance('x', framework, { make: unused, operations: [], folders: [], queryCount: 0 });
+  expect(titles.length).toBeGreaterThan(0);
+});

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { isAbsolute, join, normalize } from 'node:path';
 import {
   CLOSE_GROUP,
+  GaiosError,
   isSnapshotMachine,
   OPEN_GROUP,
   RESERVED_SM_ID,
@@ -22,7 +23,6 @@ import { checkLoadResult, versionOf, whileReadable } from '@gaios/sm-base/intern
 import { checkDeterminism, contextFor } from './determinism.ts';
 import { inTurn } from './in-turn.ts';
 import type { TestFramework } from './storage.ts';
-import { checkNames, type OptionNames } from '../util/options.ts';
 
 export interface StateMachineFixture {
   /** Makes another empty machine. Each has its own state. */
@@ -43,12 +43,14 @@ export interface StateMachineFixture {
   readonly requestIds?: boolean;
 }
 
-const OF_FIXTURE: OptionNames<StateMachineFixture> = {
-  make: true,
-  dispose: true,
-  operations: true,
-  queries: true,
-  requestIds: true,
+/**
+ * A fixture has methods, so it may have members of its own. Only under a wrong name for `queries` would the suite test less.
+ * @throws GaiosError INVALID_ARGUMENT
+ */
+const checkFixture = (fixture: StateMachineFixture): void => {
+  const [name] = Object.entries(fixture).find(([each, value]) => /^quer/i.test(each) && Array.isArray(value)) ?? [];
+  if (name !== undefined && fixture.queries === undefined)
+    throw new GaiosError('INVALID_ARGUMENT', `\`stateMachineConformance\` has no option \`${name}\`. Name it \`queries\``);
 };
 
 const GROUP = 0;
@@ -61,7 +63,7 @@ export function stateMachineConformance(
   framework: TestFramework,
   fixture: StateMachineFixture,
 ): void {
-  checkNames('`stateMachineConformance`', fixture, OF_FIXTURE);
+  checkFixture(fixture);
   const test = (title: string, body: Body): void =>
     framework.it(title, async () => {
       const suite = new Suite(fixture);
