@@ -3,7 +3,7 @@
 import type { Peers } from '../harness/programs.ts';
 import { serveChild } from '../harness/serve-child.ts';
 import { rowsOf, type Prepare } from './row.ts';
-import { runTrial, type Trial } from './trial.ts';
+import { takeSample, type Sample } from './sample.ts';
 import { FACTOR, type Measured } from './verdict.ts';
 
 export interface Order {
@@ -21,15 +21,15 @@ const measure = async ({ file, id, rounds, quick, seed, peers, parentFolder }: O
   const row = (await rowsOf(file)).find((each) => each.id === id)!;
   const baseline = row.baselines.find(({ needs = [] }) => needs.every((peer) => peer in peers));
   const size = quick ? Math.ceil(row.size / FACTOR) : row.size;
-  const trial = (prepare: Prepare, factor: number, round: number): Promise<Trial> =>
-    runTrial(prepare, { size: size * factor, seed: `${seed}/${round}`, peers, parentFolder });
-  const [usual, large, theirs]: [Trial[], Trial[], Trial[]] = [[], [], []];
-  if (!quick) await trial(row.prepare, 1, -1);
+  const sample = (prepare: Prepare, factor: number, round: number): Promise<Sample> =>
+    takeSample(prepare, { size: size * factor, seed: `${seed}/${round}`, peers, parentFolder });
+  const [usual, large, theirs]: [Sample[], Sample[], Sample[]] = [[], [], []];
+  if (!quick) await sample(row.prepare, 1, -1);
   for (let round = 0; round < rounds; round++) {
-    // In this order, what a large trial leaves behind is not freed during a small one, whose memory it would hide.
-    usual.push(await trial(row.prepare, 1, round));
-    large.push(await trial(row.prepare, FACTOR, round));
-    if (baseline !== undefined) theirs.push(await trial(baseline.prepare, FACTOR, round));
+    // In this order, what a large sample leaves behind is not freed during a small one, whose memory it would hide.
+    usual.push(await sample(row.prepare, 1, round));
+    large.push(await sample(row.prepare, FACTOR, round));
+    if (baseline !== undefined) theirs.push(await sample(baseline.prepare, FACTOR, round));
   }
   const { item, isBackground = false } = row;
   return { id, item, size, isBackground, baseline: baseline?.name ?? '', usual, large, theirs };

@@ -66,7 +66,7 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
   const common = { rounds, quick, seed, peers, parentFolder: makeFolder(resolve(values.dir)) };
   process.stdout.write(`${machineText(machine)}, --seed ${seed}\n\n`);
 
-  const trials: Measured[] = [];
+  const samples: Measured[] = [];
   const failures: Record<string, string> = {};
   let lines: WideLine[] = [];
   for (const [at, row] of rows.entries()) {
@@ -74,7 +74,7 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
     try {
       const measured = await measure({ ...common, ...row }, values['cpu-prof']);
       const line = lineOf(measured, values.cpu ? 'cpu' : 'elapsed');
-      trials.push(measured);
+      samples.push(measured);
       lines = worstFirst([...lines, quick ? { ...line, faults: [] } : line]);
       say(`${at + 1}/${rows.length} ${row.id}: ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
     } catch (error) {
@@ -82,7 +82,7 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
       say(`${row.id} has failed, and has no figures. ${failures[row.id]}`);
     }
     if (values.json !== undefined)
-      writeFileSync(values.json, `${JSON.stringify({ machine, seed, lines, failures, trials }, null, 2)}\n`);
+      writeFileSync(values.json, `${JSON.stringify({ machine, seed, lines, failures, samples }, null, 2)}\n`);
   }
   process.stdout.write(`${tableOf(lines, values.markdown)}\n`);
   const failed = Object.keys(failures);

@@ -1,4 +1,4 @@
-/** What one trial of a row works with: its size, its random inputs, a folder, and all that it has started. */
+/** What one sample of a row works with: its size, its random inputs, a folder, and all that it has started. */
 
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -57,12 +57,12 @@ export class Scene {
     return letters.toString('latin1');
   }
 
-  /** Runs after the trial, the last one first. */
+  /** Runs after the sample, the last one first. */
   defer(cleanUp: () => unknown): void {
     this.#cleanUps.push(cleanUp);
   }
 
-  /** Counts the CPU time of servers, and stops them after the trial. That of `exec` and `gaios` counts by itself. */
+  /** Counts the CPU time of servers, and stops them after the sample. That of `exec` and `gaios` counts by itself. */
   adopt(servers: { readonly pids: readonly number[]; stop(): Promise<void> }): void {
     this.#pids.push(...servers.pids);
     this.defer(() => servers.stop());

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { tableOf } from './table.ts';
-import type { Trial } from './trial.ts';
+import type { Sample } from './sample.ts';
 import { exitCodeOf, lineOf, worstFirst, type Measured } from './verdict.ts';
 
 const MiB = 2 ** 20;
 
-const trialOf = (items: number, changes: Partial<Trial> = {}): Trial => ({
+const sampleOf = (items: number, changes: Partial<Sample> = {}): Sample => ({
   items,
   elapsedMs: items,
   cpuMs: items / 2,
@@ -22,14 +22,14 @@ const rowOf = (changes: Partial<Measured> = {}): Measured => ({
   size: 100,
   isBackground: true,
   baseline: 'cp',
-  usual: [trialOf(100)],
-  large: [trialOf(1_000)],
-  theirs: [trialOf(1_000, { elapsedMs: 250 })],
+  usual: [sampleOf(100)],
+  large: [sampleOf(1_000)],
+  theirs: [sampleOf(1_000, { elapsedMs: 250 })],
   ...changes,
 });
 
 test('a line has the cost of an item at the large size, and one slow round does not change it', () => {
-  const large = [1_500, 90_000, 1_400].map((elapsedMs) => trialOf(1_000, { elapsedMs }));
+  const large = [1_500, 90_000, 1_400].map((elapsedMs) => sampleOf(1_000, { elapsedMs }));
   expect(lineOf(rowOf({ large }), 'elapsed')).toMatchObject({
     us: 1_500,
     cpuUs: 500,
@@ -40,7 +40,7 @@ test('a line has the cost of an item at the large size, and one slow round does 
   });
 });
 
-test.each<[string, Partial<Trial>, Partial<Trial>, string[]]>([
+test.each<[string, Partial<Sample>, Partial<Sample>, string[]]>([
   ['twice the time for an item', {}, { elapsedMs: 2_000 }, []],
   ['more than that', {}, { elapsedMs: 2_100 }, ['TIME GROWS']],
   ['the same work, which takes ten times as long in a larger state', {}, { items: 100 }, ['TIME GROWS']],
@@ -52,18 +52,18 @@ test.each<[string, Partial<Trial>, Partial<Trial>, string[]]>([
   ['a longer pause', {}, { pauseMs: 101 }, ['PAUSES']],
   ['a longer pause at the usual size', { pauseMs: 101 }, {}, ['PAUSES']],
 ])('the verdict on %s', (_, usual, large, faults) => {
-  const line = lineOf(rowOf({ usual: [trialOf(100, usual)], large: [trialOf(1_000, large)] }), 'elapsed');
+  const line = lineOf(rowOf({ usual: [sampleOf(100, usual)], large: [sampleOf(1_000, large)] }), 'elapsed');
   expect(line.faults).toEqual(faults);
   expect([exitCodeOf([line], 0), exitCodeOf([line], 1)]).toEqual(faults.length > 0 ? [1, 1] : [0, 2]);
 });
 
 test('only background work is judged by its pauses', () => {
-  const row = rowOf({ isBackground: false, large: [trialOf(1_000, { pauseMs: 900 })] });
+  const row = rowOf({ isBackground: false, large: [sampleOf(1_000, { pauseMs: 900 })] });
   expect(lineOf(row, 'elapsed')).toMatchObject({ pauseMs: 900, faults: [] });
 });
 
 test('by CPU time, the waits on a busy computer count for nothing', () => {
-  const row = rowOf({ large: [trialOf(1_000, { elapsedMs: 9_000, pauseMs: 900 })] });
+  const row = rowOf({ large: [sampleOf(1_000, { elapsedMs: 9_000, pauseMs: 900 })] });
   expect(lineOf(row, 'elapsed').faults).toEqual(['TIME GROWS', 'PAUSES']);
   expect(lineOf(row, 'cpu')).toMatchObject({ ratio: 1, growth: 1, pauseMs: 5, faults: [] });
 });
@@ -71,8 +71,8 @@ test('by CPU time, the waits on a busy computer count for nothing', () => {
 test('the table has the worst ratio first, and rows without a baseline last', () => {
   const rows = [
     rowOf({ id: 'alone', baseline: '', theirs: [] }),
-    rowOf({ id: 'ahead', theirs: [trialOf(1_000, { elapsedMs: 2_000 })] }),
-    rowOf({ id: 'worst', large: [trialOf(1_000, { elapsedMs: 5_000 })] }),
+    rowOf({ id: 'ahead', theirs: [sampleOf(1_000, { elapsedMs: 2_000 })] }),
+    rowOf({ id: 'worst', large: [sampleOf(1_000, { elapsedMs: 5_000 })] }),
     rowOf({ id: 'behind' }),
   ];
   const [head = [], , ...lines] = tableOf(worstFirst(rows.map((row) => lineOf(row, 'elapsed'))), true)

@@ -1,7 +1,7 @@
-/** Turns the trials of a row into its line of the table, and judges it. */
+/** Turns the samples of a row into its line of the table, and judges it. */
 
 import { median } from '../harness/statistics.ts';
-import type { Trial } from './trial.ts';
+import type { Sample } from './sample.ts';
 
 /** The large size over the usual one. */
 export const FACTOR = 10;
@@ -19,10 +19,10 @@ export interface Measured {
   readonly isBackground: boolean;
   /** Empty if no baseline can run here. */
   readonly baseline: string;
-  /** One trial for each round. The baseline runs at the large size. */
-  readonly usual: readonly Trial[];
-  readonly large: readonly Trial[];
-  readonly theirs: readonly Trial[];
+  /** One sample for each round. The baseline runs at the large size. */
+  readonly usual: readonly Sample[];
+  readonly large: readonly Sample[];
+  readonly theirs: readonly Sample[];
 }
 
 export type Clock = 'elapsed' | 'cpu';
@@ -44,18 +44,18 @@ export interface WideLine extends Pick<Measured, 'id' | 'item' | 'size' | 'basel
   readonly faults: readonly Fault[];
 }
 
-type Figure = (trial: Trial) => number;
+type Figure = (sample: Sample) => number;
 
-const medianOf = (trials: readonly Trial[], figure: Figure): number => median(trials.map(figure));
+const medianOf = (samples: readonly Sample[], figure: Figure): number => median(samples.map(figure));
 
 export const lineOf = (measured: Measured, clock: Clock): WideLine => {
   const { id, item, size, baseline, isBackground, usual, large, theirs } = measured;
   const cpuUs: Figure = ({ cpuMs, items }) => (1000 * cpuMs) / items;
   const us: Figure = clock === 'cpu' ? cpuUs : ({ elapsedMs, items }) => (1000 * elapsedMs) / items;
-  const pause: Figure = (trial) => (clock === 'cpu' ? trial.cpuPauseMs : trial.pauseMs);
+  const pause: Figure = (sample) => (clock === 'cpu' ? sample.cpuPauseMs : sample.pauseMs);
   const growthOf = (field: 'keptBytes' | 'peakBytes', noise: number): number =>
-    medianOf(large, (trial) => trial[field] / trial.items) /
-    medianOf(usual, (trial) => Math.max(trial[field], noise) / trial.items);
+    medianOf(large, (sample) => sample[field] / sample.items) /
+    medianOf(usual, (sample) => Math.max(sample[field], noise) / sample.items);
   const growth = medianOf(large, us) / medianOf(usual, us);
   const memoryGrowth = Math.max(
     growthOf('keptBytes', KEPT_NOISE_BYTES),
@@ -79,8 +79,8 @@ export const lineOf = (measured: Measured, clock: Clock): WideLine => {
     cpuUs: medianOf(large, cpuUs),
     baselineUs: medianOf(theirs, us),
     ratio: medianOf(large, us) / medianOf(theirs, us),
-    keptBytes: medianOf(large, (trial) => trial.keptBytes / trial.items),
-    peakBytes: medianOf(large, (trial) => trial.peakBytes),
+    keptBytes: medianOf(large, (sample) => sample.keptBytes / sample.items),
+    peakBytes: medianOf(large, (sample) => sample.peakBytes),
   };
 };
 

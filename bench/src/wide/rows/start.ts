@@ -8,7 +8,7 @@ import { makeFolder } from '../../harness/work-dir.ts';
 import { installGaios, THIS_CHECKOUT } from '../../start/install.ts';
 import type { Prepare, Row } from '../row.ts';
 
-/** Shared by all trials of the process, since assembling the package takes longer than they do. */
+/** Shared by all samples of the process, since assembling the package takes longer than they do. */
 let project: string | undefined;
 
 /** `code` declares a function named `found`. */

@@ -5,7 +5,7 @@ import { endedChildrenCpuMs, usageOf } from '../harness/usage.ts';
 import type { Prepare } from './row.ts';
 import { Scene, type Setting } from './scene.ts';
 
-export interface Trial {
+export interface Sample {
   readonly items: number;
   readonly elapsedMs: number;
   /** Of this process, of the programs that it has run, and of the servers that the scene has adopted. */
@@ -36,7 +36,7 @@ const heldBytes = (): number => {
 };
 
 /** Returns the function that ends the watch. */
-const watchLoop = (): (() => Pick<Trial, 'pauseMs' | 'cpuPauseMs'>) => {
+const watchLoop = (): (() => Pick<Sample, 'pauseMs' | 'cpuPauseMs'>) => {
   const longest = { pauseMs: 0, cpuPauseMs: 0 };
   let last = { ms: performance.now(), cpuMs: ownCpuMs() };
   const tick = (): void => {
@@ -53,7 +53,7 @@ const watchLoop = (): (() => Pick<Trial, 'pauseMs' | 'cpuPauseMs'>) => {
   };
 };
 
-export const runTrial = async (prepare: Prepare, setting: Setting): Promise<Trial> => {
+export const takeSample = async (prepare: Prepare, setting: Setting): Promise<Sample> => {
   const scene = new Scene(setting);
   try {
     const work = await prepare(scene);
