@@ -3,9 +3,11 @@ import {
   decodeFrameworkState,
   encodeFrameworkState,
   frameworkPieces,
+  frameworkSteps,
   type FrameworkState,
 } from './framework-state.ts';
 import { VALUE_BYTES_MAX } from './limits.ts';
+import { WireError } from './wire-error.ts';
 
 const empty: FrameworkState = {
   format: 1,
@@ -42,4 +44,26 @@ test('the state of a state machine may be larger than a value, as a large direct
   const state = new Uint8Array(VALUE_BYTES_MAX + 1);
   const encoded = encodeFrameworkState({ ...empty, machines: [{ smId: 1, state }] });
   expect(decodeFrameworkState(encoded).machines[0]?.state.length).toBe(state.length);
+});
+
+const withClients = (ids: readonly number[]): FrameworkState => {
+  const clients = ids.map((id) => ({ clientId: `client ${id}`, forgottenUpTo: id, results: [] }));
+  const sessions = clients.map((each) => ({ ...each, usedMs: 5 }));
+  return { ...empty, clients, sessions, machines: [{ smId: 2, state: new Uint8Array([6]) }] };
+};
+const thousand = Array.from({ length: 1_000 }, (_, id) => id);
+
+test('many clients are decoded in many steps, and a few in one', () => {
+  const pausesOf = (state: FrameworkState): number => [...frameworkSteps(encodeFrameworkState(state))].length;
+  expect(pausesOf(withClients([1, 2]))).toBe(0);
+  // Each hundred of 2,000 rows is parsed in one step, and validated in another.
+  expect(pausesOf(withClients(thousand))).toBeGreaterThan(35);
+  expect(decodeFrameworkState(encodeFrameworkState(withClients(thousand)))).toEqual(withClients(thousand));
+});
+
+test('damage is found in any step', () => {
+  const twice = encodeFrameworkState(withClients([...thousand, 0]));
+  expect(() => decodeFrameworkState(twice)).toThrow('a client is listed twice');
+  const cut = encodeFrameworkState(withClients(thousand)).subarray(0, -1);
+  expect(() => decodeFrameworkState(cut)).toThrow(WireError);
 });

@@ -21,7 +21,7 @@ import {
   unsigned32,
 } from './fields.ts';
 import { FRAMEWORK_FIELDS_MAX } from './limits.ts';
-import { parse } from './reader.ts';
+import { parseInSteps } from './reader.ts';
 import { WireError } from './wire-error.ts';
 
 export interface FrameworkState {
@@ -134,10 +134,11 @@ const codec = struct<FrameworkState, gaios.v1.FrameworkState>({
   nowMs: counterOrNone,
   configuration: bytes,
   executions: ordered(execution, ({ nodeId }) => nodeId),
-  clients: list(client, 0),
+  // `frameworkSteps` decodes the rows of clients and sessions.
+  clients: { decode: () => [] },
   machines: ordered(machine, ({ smId }) => smId),
   hasSessions: { decode: (wire) => wire || undefined },
-  sessions: { decode: (wire, name) => (wire.length === 0 ? undefined : list(session, 1).decode(wire, name)) },
+  sessions: { decode: () => undefined },
   silentSeed: unlessZero(unsigned32),
   silentClockMs: unlessZero(counterOrNone),
   silentTickMs: unlessZero(counterOrNone),
@@ -193,12 +194,39 @@ export function* frameworkPieces(
   }
 }
 
+function* rowsInSteps<T extends StoredClient>(
+  row: Field<T, gaios.v1.ClientRow>,
+  wires: readonly gaios.v1.ClientRow[],
+  name: string,
+): Generator<void, T[]> {
+  const rows: T[] = [];
+  const ids = new Set<string>();
+  for (const wire of wires) {
+    if (rows.length > 0 && rows.length % CLIENTS_IN_PIECE === 0) yield;
+    const decoded = row.decode(wire, name);
+    if (ids.has(decoded.clientId)) throw new WireError('a client is listed twice');
+    ids.add(decoded.clientId);
+    rows.push(decoded);
+  }
+  return rows;
+}
+
+/** Does the work of `decodeFrameworkState` in steps of some milliseconds. A small state takes one step. */
+export function* frameworkSteps(encoded: Uint8Array): Generator<void, FrameworkState> {
+  const wire = yield* parseInSteps(encoded, gaios.v1.FrameworkState, {
+    fieldsMax: FRAMEWORK_FIELDS_MAX,
+    fieldsInStep: CLIENTS_IN_PIECE,
+  });
+  const state = codec.decode(wire, 'state');
+  const clients = yield* rowsInSteps(client, wire.clients, 'clients');
+  const sessions = yield* rowsInSteps(session, wire.sessions, 'sessions');
+  return { ...state, clients, sessions: sessions.length === 0 ? undefined : sessions };
+}
+
 /** Byte arrays in the result are views of `encoded`. @throws WireError if the state is invalid */
 export const decodeFrameworkState = (encoded: Uint8Array): FrameworkState => {
-  const wire = parse(encoded, gaios.v1.FrameworkState, FRAMEWORK_FIELDS_MAX);
-  const state = codec.decode(wire, 'state');
-  for (const rows of [state.clients, state.sessions ?? []])
-    if (new Set(rows.map(({ clientId }) => clientId)).size < rows.length)
-      throw new WireError('a client is listed twice');
-  return state;
+  for (const steps = frameworkSteps(encoded); ; ) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
 };

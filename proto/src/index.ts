@@ -15,6 +15,7 @@ export {
   decodeFrameworkState,
   encodeFrameworkState,
   frameworkPieces,
+  frameworkSteps,
   type FrameworkState,
   type StoredClient,
   type StoredExecution,

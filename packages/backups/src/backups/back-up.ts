@@ -24,7 +24,7 @@ import { decodeConcluded } from '@gaios/core';
 import { manifestCodec } from '@gaios/proto';
 import { GaiosError } from '@gaios/sm-base';
 import { formatDate } from '@gaios/sm-base/internal';
-import { systemClock } from '@gaios/engine/internal';
+import { sleep, systemClock } from '@gaios/engine/internal';
 import type { BackupResult } from '../api/backup-types.ts';
 import { CONTENTS_NAME, encodeContents } from './contents.ts';
 import { Cut, type Chosen, type CutGroup, type CutOptions, type NamedGroup } from './cut.ts';
@@ -211,7 +211,7 @@ class Copier {
     directory: DirectoryState['entries'] | undefined,
   ): Promise<Copied | undefined> {
     const { groupIdx } = cutGroup;
-    const [{ examine, onUnexamined, onUndecodable }, { root }] = [this.#options, this.#writer];
+    const [{ examine, onUnexamined, onUndecodable, clock = systemClock }, { root }] = [this.#options, this.#writer];
     const asked = { bytes: chosen.bytes, examine: examine !== undefined && root === undefined };
     const open = await fromSource(() => chosen.source.open(groupIdx, chosen.id, asked));
     try {
@@ -230,11 +230,11 @@ class Copier {
       if (skipped !== undefined) onUnexamined?.(groupIdx, skipped);
       if (undecodable?.isOfRecipe === false)
         onUndecodable?.(groupIdx, `in ${undecodable.path}, ${undecodable.why}`);
-      return await fromSource(() => {
+      return await fromSource(async () => {
         if (damage !== undefined) throw damaged(chosen, `${damage.path} cannot be loaded: ${damage.why}`);
         // The reason names users' keys, and this error may get into the status and the log.
         if (undecodable?.isOfRecipe === true) throw damaged(chosen, `${undecodable.path} ${HAS_UNDECODABLE}`);
-        const group = oldGroup(manifest, framework);
+        const group = await oldGroup(manifest, framework, () => sleep(clock, 0));
         return { identified, group, directory: directoryOf(group) };
       });
     } finally {

@@ -5,7 +5,7 @@ import { decodeDirectory, type DirectoryState } from '@gaios/config-sm';
 import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { decodeSlots, type SlotTable } from '@gaios/engine/internal';
-import { decodeFrameworkState, type FrameworkState } from '@gaios/proto';
+import { frameworkSteps, type FrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
 import { SLOTS_SM_ID } from '@gaios/sm-base/internal';
 
@@ -15,10 +15,17 @@ export interface OldGroup {
   readonly state: FrameworkState;
 }
 
-/** @throws GaiosError CHECKPOINT_DAMAGED */
-export const oldGroup = (manifest: Manifest, framework: Uint8Array): OldGroup => {
+/**
+ * Awaits `pause` between the steps of a large state, so that a node can serve its calls meanwhile.
+ * @throws GaiosError CHECKPOINT_DAMAGED
+ */
+export const oldGroup = async (
+  manifest: Manifest,
+  framework: Uint8Array,
+  pause?: () => Promise<void>,
+): Promise<OldGroup> => {
   const concluded = decodeConcluded(manifest.configuration);
-  const state = readState(framework, manifest);
+  const state = await readState(framework, manifest, pause);
   if (concluded === undefined || concluded.configuration.gid !== manifest.gid || manifest.instanceId < 1) {
     throw damaged(manifest, 'its configuration cannot be read');
   }
@@ -28,9 +35,16 @@ export const oldGroup = (manifest: Manifest, framework: Uint8Array): OldGroup =>
   return { manifest, concluded, state };
 };
 
-const readState = (framework: Uint8Array, manifest: Manifest): FrameworkState => {
+const readState = async (
+  framework: Uint8Array,
+  manifest: Manifest,
+  pause: (() => Promise<void>) | undefined,
+): Promise<FrameworkState> => {
   try {
-    return decodeFrameworkState(framework);
+    for (const steps = frameworkSteps(framework); ; await pause?.()) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+    }
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
     throw damaged(manifest, `the state of the framework cannot be read: ${why}`);
