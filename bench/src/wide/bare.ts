@@ -60,15 +60,17 @@ export const listen = async (
   return { server, address: `127.0.0.1:${(server.address() as AddressInfo).port}` };
 };
 
-const overWebSocket = async (scene: Scene, serve: Serve): Promise<Call> => {
+const serveWebSocket = async (scene: Scene, serve: Serve): Promise<string> => {
   const { server, address } = await listen(scene);
   new WebSocketServer({ server }).on('connection', (socket) => {
     const answer = async ([id, argument]: [number, never]): Promise<void> =>
       socket.send(JSON.stringify([id, await serve(argument)]));
     socket.on('message', (bytes: Buffer) => void answer(JSON.parse(bytes.toString()) as [number, never]));
   });
-  const socket = new WebSocket(`ws://${address}`);
-  scene.defer(() => socket.terminate());
+  return `ws://${address}`;
+};
+
+const callOver = async (socket: WebSocket): Promise<Call> => {
   await once(socket, 'open');
   const waiting = new Map<number, (result: unknown) => void>();
   let lastId = 0;
@@ -82,6 +84,22 @@ const overWebSocket = async (scene: Scene, serve: Serve): Promise<Call> => {
       waiting.set(++lastId, resolve);
       socket.send(JSON.stringify([lastId, argument]));
     });
+};
+
+const overWebSocket = async (scene: Scene, serve: Serve): Promise<Call> => {
+  const socket = new WebSocket(await serveWebSocket(scene, serve));
+  scene.defer(() => socket.terminate());
+  return callOver(socket);
+};
+
+/** Each call has a connection of its own. */
+export const overNewWebSockets = async (scene: Scene, serve: Serve): Promise<Call> => {
+  const url = await serveWebSocket(scene, serve);
+  return async (name, argument) => {
+    const socket = new WebSocket(url);
+    const call = await callOver(socket);
+    return call(name, argument).finally(() => socket.terminate());
+  };
 };
 
 const serveHttp = async (scene: Scene, serve: Serve): Promise<string> => {
@@ -99,7 +117,7 @@ const POST = `http.request(process.argv[1], { method: 'POST' }, (answer) => answ
 /** The counterpart of each of `interfaces`, around a plain function. */
 export const bareInterfaces: Record<
   Interface | 'node',
-  { readonly suffix: string; open(scene: Scene, serve: Serve): Call | Promise<Call> }
+  { readonly suffix: string; readonly open: (scene: Scene, serve: Serve) => Call | Promise<Call> }
 > = {
   node: { suffix: '', open: (scene, serve) => bareInterfaces.handle.open(scene, serve) },
   handle: { suffix: '', open: (_, serve) => (__, argument) => Promise.resolve(serve(argument as never)) },

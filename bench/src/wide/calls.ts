@@ -26,6 +26,8 @@ export interface Calls<V extends Via> {
   /** With this, the size is that of one call, in such items, and there are only a few calls. */
   readonly itemOfCall?: string;
   readonly bare: { readonly name: string; open(scene: Scene): Serve };
+  /** How the baseline is called. Default: as the row's interface is. */
+  readonly reachBare?: (scene: Scene, serve: Serve) => Promise<Call>;
 }
 
 const LARGE_CALLS = 3;
@@ -59,7 +61,7 @@ export const callRows = <V extends Via>(calls: Calls<V>): Row[] =>
         {
           name: bare.name + beside.suffix,
           prepare: async (scene) =>
-            workOf(scene, { call: await beside.open(scene, bare.open(scene)), check: () => {} }),
+            workOf(scene, { call: await (calls.reachBare ?? beside.open)(scene, bare.open(scene)), check: () => {} }),
         },
       ],
     };

@@ -10,6 +10,8 @@ export interface Order {
   readonly file: string;
   readonly id: string;
   readonly rounds: number;
+  /** After this time on the wall clock, only the first round begins. */
+  readonly lastRoundMs: number;
   /** A tenth of the sizes, and no warm-up. */
   readonly quick: boolean;
   readonly seed: string;
@@ -17,7 +19,8 @@ export interface Order {
   readonly parentFolder: string;
 }
 
-const measure = async ({ file, id, rounds, quick, seed, peers, parentFolder }: Order): Promise<Measured> => {
+const measure = async (order: Order): Promise<Measured> => {
+  const { file, id, rounds, lastRoundMs, quick, seed, peers, parentFolder } = order;
   const row = (await rowsOf(file)).find((each) => each.id === id)!;
   const baseline = row.baselines.find(({ needs = [] }) => needs.every((peer) => peer in peers));
   const size = quick ? Math.ceil(row.size / FACTOR) : row.size;
@@ -25,7 +28,7 @@ const measure = async ({ file, id, rounds, quick, seed, peers, parentFolder }: O
     takeSample(prepare, { size: size * factor, seed: `${seed}/${round}`, peers, parentFolder });
   const [usual, large, theirs]: [Sample[], Sample[], Sample[]] = [[], [], []];
   if (!quick) await sample(row.prepare, 1, -1);
-  for (let round = 0; round < rounds; round++) {
+  for (let round = 0; round < rounds && (round === 0 || Date.now() < lastRoundMs); round++) {
     // In this order, what a large sample leaves behind is not freed during a small one, whose memory it would hide.
     usual.push(await sample(row.prepare, 1, round));
     large.push(await sample(row.prepare, FACTOR, round));

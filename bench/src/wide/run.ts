@@ -16,8 +16,11 @@ import { rowFiles, rowsOf } from './row.ts';
 import { tableOf } from './table.ts';
 import { exitCodeOf, lineOf, worstFirst, type Measured, type WideLine } from './verdict.ts';
 
-/** Only detects hangs. */
-const ROUND_MS = 180_000;
+/** Only detects hangs. A row that hangs delays the whole table by this much for each round. */
+const ROUND_MS = 60_000;
+const BUSY_ROUND_MS = 240_000;
+/** About what a row of one round takes. `--minutes` keeps this much for each row that is still to come. */
+const ROW_RESERVE_MS = 3_000;
 
 const say = (line: string): boolean => process.stderr.write(`${line}\n`);
 
@@ -31,11 +34,11 @@ const selected = async (only: readonly string[]): Promise<Pick<Order, 'file' | '
   );
 };
 
-const measure = async (order: Order, cpuProfiles: string | undefined): Promise<Measured> => {
+const measure = async (order: Order, roundMs: number, cpuProfiles: string | undefined): Promise<Measured> => {
   const flags = ['--expose-gc', ...profiled(cpuProfiles && join(cpuProfiles, order.id.replaceAll('/', '-')))];
   const child = new Child(new URL('row-child.js', import.meta.url), order.id, flags);
   try {
-    return await child.ask<Measured>('measure', order, order.rounds * ROUND_MS);
+    return await child.ask<Measured>('measure', order, order.rounds * roundMs);
   } finally {
     await child.stop();
   }
@@ -50,6 +53,7 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
       quick: { type: 'boolean', default: false },
       seed: { type: 'string', default: String(randomInt(1e6)) },
       rounds: { type: 'string' },
+      minutes: { type: 'string' },
       cpu: { type: 'boolean', default: false },
       json: { type: 'string' },
       markdown: { type: 'boolean', default: false },
@@ -60,6 +64,9 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
   });
   const { quick, seed } = values;
   const rounds = Math.ceil(positive('rounds', values.rounds, quick ? 1 : 3));
+  const roundMs = values.cpu || quick ? BUSY_ROUND_MS : ROUND_MS;
+  const endMs =
+    values.minutes === undefined ? Infinity : Date.now() + 60_000 * positive('minutes', values.minutes, 0);
   const peers = peersOf(peerNames, values, process.env);
   const rows = await selected(values.only);
   const machine = describeMachine(values.dir);
@@ -69,10 +76,19 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
   const samples: Measured[] = [];
   const failures: Record<string, string> = {};
   let lines: WideLine[] = [];
+  // Also a run that is interrupted prints the rows that it has.
+  process.once('exit', () => {
+    process.stdout.write(`${tableOf(lines, values.markdown)}\n`);
+    const cut = samples.filter(({ large }) => large.length < rounds).map(({ id }) => id);
+    if (cut.length > 0) process.stdout.write(`\nThese rows had time for fewer rounds: ${cut.join(', ')}\n`);
+    const failed = Object.keys(failures);
+    if (failed.length > 0) process.stdout.write(`\nThese rows have failed: ${failed.join(', ')}\n`);
+  });
   for (const [at, row] of rows.entries()) {
     const startMs = performance.now();
+    const lastRoundMs = endMs - (rows.length - at) * ROW_RESERVE_MS;
     try {
-      const measured = await measure({ ...common, ...row }, values['cpu-prof']);
+      const measured = await measure({ ...common, ...row, lastRoundMs }, roundMs, values['cpu-prof']);
       const line = lineOf(measured, values.cpu ? 'cpu' : 'elapsed');
       samples.push(measured);
       lines = worstFirst([...lines, quick ? { ...line, faults: [] } : line]);
@@ -84,8 +100,5 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
     if (values.json !== undefined)
       writeFileSync(values.json, `${JSON.stringify({ machine, seed, lines, failures, samples }, null, 2)}\n`);
   }
-  process.stdout.write(`${tableOf(lines, values.markdown)}\n`);
-  const failed = Object.keys(failures);
-  if (failed.length > 0) process.stdout.write(`\nThese rows have failed: ${failed.join(', ')}\n`);
-  return exitCodeOf(lines, failed.length);
+  return exitCodeOf(lines, Object.keys(failures).length);
 };

@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { commandOf } from '../harness/builds.ts';
@@ -16,6 +16,9 @@ export interface Setting {
   readonly peers: Peers;
   readonly parentFolder: string;
 }
+
+/** By size and name. A row has a process of its own, which removes them when it ends. */
+const keptFolders = new Map<string, string>();
 
 export class Scene {
   readonly size: number;
@@ -40,6 +43,17 @@ export class Scene {
   /** A path in the scene's folder, which is removed afterwards. */
   path(...names: string[]): string {
     return join(this.#folder, ...names);
+  }
+
+  /** A folder with inputs that are slow to make. The first sample of this size fills it, and all may only read it. */
+  async kept(name: string, fill: (folder: string) => unknown): Promise<string> {
+    const key = `${this.size}/${name}`;
+    if (!keptFolders.has(key)) {
+      const folder = makeFolder(dirname(this.#folder));
+      await fill(folder);
+      keptFolders.set(key, folder);
+    }
+    return keptFolders.get(key)!;
   }
 
   /** A random integer from 0 to `bound - 1` (xorshift32). */

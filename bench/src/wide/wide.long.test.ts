@@ -43,3 +43,10 @@ test('a name that selects no row is refused, with the names that there are', () 
   expect(status).toBe(2);
   expect(stderr).toMatch(/no row is selected[^]*\ncommand\/memory\/http\n/);
 });
+
+test('a row gets one round when time is short, and the output says so', () => {
+  const args = ['--quick', '--rounds', '3', '--minutes', '0.01', '--only', 'start/client/process'];
+  const { status, stdout } = wide(...args, '--dir', folder);
+  expect(status).toBe(0);
+  expect(stdout).toContain('These rows had time for fewer rounds: start/client/process');
+});

@@ -65,12 +65,14 @@ export const drawProducts = (scene: Scene, count: number): Product[] =>
 /** The size is in MB. The copy is not synced. */
 export const copyAndHash: Baseline = {
   name: 'cp and SHA-256',
-  prepare: (scene) => {
-    const megabyte = randomBytes(1e6);
-    for (let count = 0; count < scene.size; count++) appendFileSync(scene.path('file'), megabyte);
+  prepare: async (scene) => {
+    const source = await scene.kept('source', (folder) => {
+      const megabyte = randomBytes(1e6);
+      for (let count = 0; count < scene.size; count++) appendFileSync(join(folder, 'file'), megabyte);
+    });
     return {
       run: async () => {
-        await scene.exec('cp', ['file', 'copy']);
+        await scene.exec('cp', [join(source, 'file'), 'copy']);
         const hash = createHash('sha256');
         for await (const piece of createReadStream(scene.path('copy'), { highWaterMark: 2 ** 20 }))
           hash.update(piece as Buffer);

@@ -10,7 +10,7 @@ import { DrizzleBank } from '../../bank/drizzle-bank.ts';
 import { MemoryBank } from '../../bank/memory-bank.ts';
 import { SqliteBank } from '../../bank/sqlite-bank.ts';
 import { Counter } from '../../machine/counter.ts';
-import { syncedDatabase, syncedLog } from '../bare.ts';
+import { overNewWebSockets, syncedDatabase, syncedLog } from '../bare.ts';
 import { callRows, type Calls } from '../calls.ts';
 import { interfaces, type Interface } from '../interfaces.ts';
 import { Refuser, Visits } from '../machines/small.ts';
@@ -232,7 +232,7 @@ export const rows: Row[] = [
   callRows({ ...transfers('memory', withTokens), id: 'command/tokens', sizes: { client: 600, http: 300 } }),
   callRows({ ...besideTimers, id: 'command/beside-timers', sizes: { handle: 1_000 } }),
   callRows({ ...besideLiveViews, id: 'command/beside-live-views', sizes: { handle: 1_000 } }),
-  callRows({ ...connections, id: 'connect', sizes: { client: 30 } }),
+  callRows({ ...connections, id: 'connect', reachBare: overNewWebSockets, sizes: { client: 30 } }),
   callRows({ ...failing('rejects'), id: 'command/rejects', sizes: { handle: 1_000 } }),
   callRows({ ...failing('throws'), id: 'command/throws', sizes: { handle: 300 } }),
   callRows({ ...memory, id: 'idempotency/memory', hasIdempotencyKeys: true, sizes: { handle: 600 } }),
