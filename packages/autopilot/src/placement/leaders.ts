@@ -1,12 +1,12 @@
 /**
- * Chooses the leaders for `gaios rebalance`, `gaios drain` and `gaios master balance`. The engine's balancer decides for each
- * group alone, so its shares are equal only if the groups have the same voters. These commands see many groups at once.
+ * Chooses the leaders for `gaios rebalance`, `gaios drain` and `gaios master balance`. If the groups have different
+ * voters, these commands begin with the balancer's choice (`preferredLeaders`), and correct it for priorities and masters that stay.
  */
 
 import { assign, type Demand } from './assignment.ts';
 
 export interface LeaderDemand {
-  /** The present leader, or 0. */
+  /** The node that gets the group unless the shares are more equal otherwise, or 0. */
   readonly leader: number;
   /** The nodes that may lead the group. With only one, the group just counts towards the share of that node. */
   readonly candidates: readonly number[];

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { preferredLeaders } from '@gaios/sm-base/internal';
 import { planDrain, planRebalance, type GroupLayout, type GroupPlan, type Layout } from './plan.ts';
 import { sharesOf } from './text.ts';
 
@@ -77,9 +78,9 @@ const voterScore = ({ nodes, groups }: Layout, voters: readonly (readonly number
   ];
 };
 
-const masterScore = ({ groups }: Layout, masters: readonly number[]): number[] => [
+const masterScore = (wanted: readonly number[], masters: readonly number[]): number[] => [
   squares(masters),
-  groups.filter(({ master }, at) => master !== masters[at]).length,
+  wanted.filter((master, at) => master !== masters[at]).length,
 ];
 
 const ableOf = ({ nodes }: Layout, { kind }: GroupLayout): number[] =>
@@ -100,9 +101,13 @@ const expectBest = (
   const leaders = layout.groups.map((each, at) => (keepsMaster(each) ? [each.master] : voters[at]));
   const masters = plan.map(({ to }) => to.master);
   for (const [at, master] of masters.entries()) expect(leaders[at]).toContain(master);
-  expect(masterScore(layout, masters)).toEqual(
-    least(product(leaders).map((each) => masterScore(layout, each))),
+  const preferred = preferredLeaders(after(layout, plan).groups);
+  const wanted = layout.groups.map(({ groupIdx, master }) => preferred.get(groupIdx) ?? master);
+  expect(masterScore(wanted, masters)).toEqual(
+    least(product(leaders).map((each) => masterScore(wanted, each))),
   );
+  // Where the plan is free to choose, it agrees with the balancer.
+  if (preferred.size > 0 && !layout.groups.some(keepsMaster)) expect(masters).toEqual(wanted);
 };
 
 const numRuns = 150;

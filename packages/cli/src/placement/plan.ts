@@ -1,6 +1,7 @@
 /** Decides where the replicas and masters of all groups should be (docs/membership.md). Pure. */
 
 import { assign, assignLeaders, type Demand, type Site } from '@gaios/autopilot/placement/internal';
+import { preferredLeaders } from '@gaios/sm-base/internal';
 import { CliError } from '../failure.ts';
 
 /** The default of `masterPriority`. This command does not load the engine, which defines it. */
@@ -97,9 +98,11 @@ const plan = (
     groups.map((group, at) => voterDemand(group, wishes[at]!, candidates)),
   );
   const priorities = new Map(nodes.map((node) => [node.nodeId, node.priorities]));
+  // The balancer's choice, so that a restart brings back the same masters. It is even already, unless priorities differ or masters must stay.
+  const preferred = preferredLeaders(groups.map(({ groupIdx }, at) => ({ groupIdx, voters: voters[at]! })));
   const masters = assignLeaders(
     groups.map((group, at) => ({
-      leader: group.master,
+      leader: preferred.get(group.groupIdx) ?? group.master,
       candidates: masterCandidates(group, wishes[at]!, voters[at]!),
       priorityOf: (nodeId) => priorities.get(nodeId)?.get(group.groupIdx) ?? DEFAULT_PRIORITY,
     })),

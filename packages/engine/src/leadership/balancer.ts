@@ -1,8 +1,8 @@
 /**
  * `balanceMasters`: a node asks the leaders of groups that it should lead to hand them over, and hands over its own
  * groups when it is asked. A group should be led by the node with the highest `masterPriority`. Among equals, it should
- * be the first in the group's own order (ranking.ts). This is a total order, so each transfer goes to a better node and
- * groups do not move back and forth.
+ * be the preferred leader (preferred-leaders.ts), and otherwise the first in the group's own order (`inRank`). This is a
+ * total order, so each transfer goes to a better node and groups do not move back and forth.
  *
  * Both nodes must have been up for a while, and the number of questions per second is limited. A leader hands over one
  * group at a time, and only to a voter that has caught up. A node that gets no answer asks again at growing intervals.
@@ -12,8 +12,9 @@
 
 import { boundStorage, votersOf, type Configuration } from '@gaios/core';
 import type { LeadMessage } from '@gaios/master';
+import { inRank } from '@gaios/sm-base/internal';
 import type { Due } from '../util/deadlines.ts';
-import { inRank } from './ranking.ts';
+import type { PreferredLeaders } from './preferred-leaders.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
 
@@ -55,6 +56,7 @@ export class Balancer {
   readonly #node: NodeContext;
   readonly #sender: Pick<PeerSender, 'lead'>;
   readonly #groupAt: (groupIdx: number) => Balanced | undefined;
+  readonly #preferred: Pick<PreferredLeaders, 'of' | 'mayBeStale'>;
   readonly #wishes = new Map<Balanced, Wish>();
   readonly #upSinceMs = new Map<number, number>();
   readonly #givenUp = new Set<number>();
@@ -72,10 +74,12 @@ export class Balancer {
     node: NodeContext,
     sender: Pick<PeerSender, 'lead'>,
     groupAt: (groupIdx: number) => Balanced | undefined,
+    preferred: Pick<PreferredLeaders, 'of' | 'mayBeStale'>,
   ) {
     this.#node = node;
     this.#sender = sender;
     this.#groupAt = groupAt;
+    this.#preferred = preferred;
   }
 
   start(): void {
@@ -123,6 +127,16 @@ export class Balancer {
     if (leader === 0 || leader === this.#node.nodeId) {
       if (wish !== undefined) this.#node.deadlines.remove(wish);
     } else this.#schedule(wish ?? this.#newWish(group));
+  }
+
+  /** The group has another preferred leader, so earlier answers no longer count. */
+  reconsider(groupIdx: number): void {
+    const group = this.#groupAt(groupIdx);
+    const wish = group && this.#wishes.get(group);
+    if (wish === undefined) return;
+    wish.refusedBallot = 0;
+    wish.attempts = 0;
+    this.consider(wish.group);
   }
 
   /** The group no longer runs here. */
@@ -214,6 +228,8 @@ export class Balancer {
   #asked(from: number, group: Balanced, priority: number): void {
     const { groupIdx } = group;
     if (!group.leads) return;
+    // The other node asks again.
+    if (this.#preferred.mayBeStale && priority === this.#node.options.masterPriority(groupIdx)) return;
     if (
       !this.#node.options.balanceMasters(groupIdx) ||
       this.#kept.has(groupIdx) ||
@@ -229,7 +245,10 @@ export class Balancer {
     const mine = this.#node.options.masterPriority(groupIdx);
     if (boundStorage(view.configuration, from) === '') return false;
     if (priority !== mine) return priority > mine;
-    const ranked = inRank(groupIdx, votersOf(view.configuration));
+    const preferred = this.#preferred.of(groupIdx);
+    const ranked = inRank(groupIdx, votersOf(view.configuration)).toSorted(
+      (a, b) => Number(b === preferred) - Number(a === preferred),
+    );
     return ranked.includes(from) && ranked.indexOf(from) < ranked.indexOf(this.#node.nodeId);
   }
 

@@ -10,10 +10,10 @@
 
 import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Configuration } from '@gaios/core';
 import { isOnlyVoter } from '@gaios/core/internal';
+import { inRank } from '@gaios/sm-base/internal';
 import { PRIORITY_MAX } from '../api/limits.ts';
 import type { Due } from '../util/deadlines.ts';
 import type { Priorities } from './priorities.ts';
-import { inRank } from './ranking.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 

@@ -13,6 +13,7 @@ import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
 import type { LinkComparison } from '../links/link-comparison.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
+import type { PreferredLeaders } from '../leadership/preferred-leaders.ts';
 import type { Priorities } from '../leadership/priorities.ts';
 import type { Links } from '../links/links.ts';
 import type { Peers } from '../peers/peers.ts';
@@ -35,6 +36,7 @@ export interface Components {
   readonly slowProposals: SlowProposals | undefined;
   readonly peers: Peers;
   readonly elections: Elections;
+  readonly preferredLeaders: PreferredLeaders;
   readonly balancer: Balancer;
   readonly lag: MachineLag;
   readonly linkComparison: LinkComparison;

@@ -46,6 +46,11 @@ export class Placement {
     return this.#components.priorities.of(nodeId, groupIdx);
   }
 
+  /** The voter to which the balancer gives the group if priorities are equal. 0 while all groups have the same voters. */
+  preferredLeaderOf(groupIdx: number): number {
+    return this.#components.preferredLeaders.of(groupIdx);
+  }
+
   keepMaster(groupIdx: number): void {
     this.#components.balancer.keep(this.#calls.group(groupIdx).leadership);
   }

@@ -1,7 +1,7 @@
 /** To whom a leader hands its group over. */
 
 import { votersOf } from '@gaios/core';
-import { inRank } from '../../leadership/ranking.ts';
+import { inRank } from '@gaios/sm-base/internal';
 import type { Leadership } from './types.ts';
 
 /** The other voters that are up, best first: those that are current, and among them those with the highest priority. */

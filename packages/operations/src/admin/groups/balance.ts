@@ -11,10 +11,14 @@ export interface Move {
   readonly to: number;
 }
 
-/** A node can hand over only its own groups, and only to live voters. The other groups count where they are. */
+/**
+ * A node can hand over only its own groups, and only to live voters. The other groups count where they are. If the groups have
+ * different voters, the node sees only some of them, so it follows the balancer's `preferredOf`, which knows all.
+ */
 export const movesToBalance = (
   { nodeId: self, groups, peers }: Pick<NodeStatus, 'nodeId' | 'groups' | 'peers'>,
   priorityOf: (nodeId: number, groupIdx: number) => number,
+  preferredOf: (groupIdx: number) => number = () => 0,
 ): Move[] => {
   const up = new Set([self, ...peers.filter(({ state }) => state === 'up').map(({ nodeId }) => nodeId)]);
   const led = groups.filter(({ leader }) => leader !== 0);
@@ -23,7 +27,10 @@ export const movesToBalance = (
       const voters = members.flatMap(({ nodeId, role }) =>
         role !== 'learner' && up.has(nodeId) ? nodeId : [],
       );
-      const candidates = leader === self && master?.isMine === true ? voters : [leader];
+      const preferred = preferredOf(groupIdx);
+      const isBest = voters.includes(preferred) && voters.every((nodeId) => priorityOf(nodeId, groupIdx) <= priorityOf(preferred, groupIdx));
+      const able = isBest ? [preferred] : voters;
+      const candidates = leader === self && master?.isMine === true ? able : [leader];
       return { leader, candidates, priorityOf: (nodeId) => priorityOf(nodeId, groupIdx) };
     }),
   );

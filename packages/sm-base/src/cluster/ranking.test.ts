@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { inRank } from './ranking.ts';
+import { inRank, preferredLeaders } from './ranking.ts';
 
 const share = (groupCount: number, firstOf: (groupIdx: number) => number | undefined): number[] => {
   const counts = new Map<number, number>();
@@ -26,5 +26,27 @@ describe('ranking', () => {
     expect([0, 1, 2].map((groupIdx) => inRank(groupIdx, [3, 1, 2])[0])).toEqual([1, 2, 3]);
     expect(inRank(65_535, [2, 3, 1])).toEqual(inRank(65_535, [1, 2, 3]));
     expect(inRank(7, [])).toEqual([]);
+  });
+});
+
+describe('preferred leaders', () => {
+  const groupsOf = (count: number, votersOf: (groupIdx: number) => number[]) =>
+    Array.from({ length: count }, (_, groupIdx) => ({ groupIdx, voters: votersOf(groupIdx) }));
+
+  test('there are none if all groups have the same voters', () => {
+    const groups = [0, 3, 6, 9].map((groupIdx) => ({ groupIdx, voters: inRank(groupIdx, [4, 5, 6]) }));
+    expect(preferredLeaders(groups).size).toBe(0);
+  });
+
+  test.each([
+    ['three sets of voters in turn', 36, 9, (at: number) => [1, 2, 3].map((id) => id + 3 * (at % 3))],
+    ['a ring', 60, 30, (at: number) => [0, 1, 2].map((step) => ((at + step) % 30) + 1)],
+    ['many groups', 12_000, 120, (at: number) => [0, 1, 7].map((step) => ((at + step) % 120) + 1)],
+  ])('the shares are equal with %s', (_what, groupCount, nodes, votersOf) => {
+    const groups = groupsOf(groupCount, votersOf);
+    const leaders = preferredLeaders(groups);
+    expect(share(groupCount, (groupIdx) => leaders.get(groupIdx))).toEqual(Array(nodes).fill(groupCount / nodes));
+    expect(groups.every(({ groupIdx, voters }) => voters.includes(leaders.get(groupIdx)!))).toBe(true);
+    expect(preferredLeaders(groupsOf(groupCount, (at) => votersOf(at).toReversed()))).toEqual(leaders);
   });
 });

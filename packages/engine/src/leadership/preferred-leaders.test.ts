@@ -1,0 +1,45 @@
+import { expect, test } from '@jest/globals';
+import { VirtualClock } from '@gaios/testkit';
+import { PreferredLeaders } from './preferred-leaders.ts';
+
+const listed = (groupIdx: number, voters: number[]) => ({
+  groupIdx,
+  state: 'live',
+  members: voters.map((nodeId) => ({ nodeId, role: 'voter' })),
+});
+
+/** Node 1 comes first in the own order of both groups. */
+const setUp = (clusterVersion: number) => {
+  const clock = new VirtualClock();
+  const zero = { clusterVersion, executor: { isStalled: false } };
+  const groups = [listed(0, [1, 2, 3]), listed(2, [1, 2])];
+  const options = { tuning: { balanceAfterMs: 1_000 } };
+  const preferred = new PreferredLeaders({ clock, options }, { group0: () => zero, list: () => groups });
+  preferred.directoryChanged();
+  return { preferred, zero, groups, updateIn: (ms: number) => preferred.update(clock.monotonicMs() + ms) };
+};
+
+test('nobody is preferred until the upgrade from 0.11.0 is finished', () => {
+  const { preferred, zero, updateIn } = setUp(1);
+  expect([updateIn(5_000), preferred.of(2), preferred.mayBeStale]).toEqual([[], 0, false]);
+  zero.clusterVersion = 2;
+  expect([updateIn(5_000), preferred.of(0), preferred.of(2)]).toEqual([[0, 2], 1, 2]);
+});
+
+test('the result may be stale while the directory changes, or group 0 is stalled', () => {
+  const { preferred, zero, groups, updateIn } = setUp(2);
+  expect(updateIn(0)).toEqual([0, 2]);
+  groups[1] = listed(2, [3]);
+  preferred.directoryChanged();
+  expect([updateIn(999), preferred.mayBeStale]).toEqual([[], true]);
+  expect([updateIn(1_000), preferred.of(2), preferred.mayBeStale]).toEqual([[2], 3, false]);
+  zero.executor.isStalled = true;
+  expect(preferred.mayBeStale).toBe(true);
+});
+
+test('a group with a voter outside group 0 keeps its own order', () => {
+  const { preferred, groups, updateIn } = setUp(2);
+  groups.push(listed(4, [1, 4]));
+  updateIn(0);
+  expect([preferred.of(2), preferred.of(4)]).toEqual([2, 0]);
+});
