@@ -94,22 +94,37 @@ test('the table of contents has every page of the manual once, in the form that 
   expect(counts).toEqual(pages.map((page) => [page, 1]));
 });
 
-test('the pages that the sources name exist, with their headings', () => {
+const PAGE = String.raw`(docs/[\w/-]+\.md|(?:packages/[\w-]+|verify|deploy/helm/gaios)/README\.md|ARCHITECTURE\.md|CHANGELOG\.md|CONTRIBUTING\.md)`;
+const REFERENCE = new RegExp(String.raw`(?:"([^"\n]+)" in )?\b${PAGE}(?:, "([^"]+)"|#([\w-]+))?`, 'g');
+
+/** A comment or a message names a heading before or after its page, and may wrap anywhere. */
+const brokenReferences = (source: string): string[] => {
+  const text = source
+    .replaceAll(/['`] \+\n\s*['`]/g, '')
+    .replaceAll(/\n\s*(?:(?:\*|\/\/|#) )?/g, ' ')
+    .replaceAll('\\"', '"');
+  return [...text.matchAll(REFERENCE)]
+    .filter(([, before, page = '', after, anchor]) => {
+      if (!files.includes(page)) return true;
+      const heading = before ?? after ?? anchor;
+      return heading !== undefined && !anchorsOf(read(page)).includes(anchorsOf(`# ${heading}`)[0] ?? '');
+    })
+    .map(([reference]) => reference);
+};
+
+test.each([
+  'see "A disk is\n    HEADING" in PAGE',
+  '(PAGE,\n * "A disk is HEADING")',
+  'PAGE#a-disk-is-HEADING',
+])('a missing heading is found in %j', (form) => {
+  const naming = (word: string) => form.replace('PAGE', 'docs/recovery.md').replace('HEADING', word);
+  expect(brokenReferences(naming('lost'))).toEqual([]);
+  expect(brokenReferences(naming('gone'))).toHaveLength(1);
+});
+
+test('the pages that sources, alerts, charts and templates name exist, with their headings', () => {
   const wrong = files
-    .filter((path) => /\.(ts|mjs|proto)$/.test(path))
-    .flatMap((path) => {
-      const text = read(path).replaceAll(/\n\s*(\*|\/\/) /g, ' ');
-      return [
-        ...text.matchAll(
-          /\b(docs\/[\w/-]+\.md|(?:packages\/[\w-]+|verify)\/README\.md|ARCHITECTURE\.md|CONTRIBUTING\.md)(?:, "([^"]+)")?/g,
-        ),
-      ]
-        .filter(
-          ([, page = '', heading]) =>
-            !files.includes(page) ||
-            (heading !== undefined && !anchorsOf(read(page)).includes(anchorsOf(`# ${heading}`)[0] ?? '')),
-        )
-        .map(([reference]) => `${path}: ${reference}`);
-    });
+    .filter((path) => /\.(tsx?|mjs|proto|ya?ml|tpl|service|template)$|Dockerfile$/.test(path))
+    .flatMap((path) => brokenReferences(read(path)).map((reference) => `${path}: ${reference}`));
   expect(wrong).toEqual([]);
 });

@@ -20,7 +20,8 @@ export const anchorOf = (heading) =>
 
 /** Makes links of the pages that a comment names, with or without a quoted heading after the page. */
 export const linked = (text) =>
-  text.replaceAll(/\bdocs\/([\w/-]+\.md)(?:,\s+"([^"]+)")?/g, (_, page, heading) => {
+  text.replaceAll(/\b(?:docs\/([\w/-]+\.md)|CHANGELOG\.md)(?:,\s+"([^"]+)")?/g, (_, inDocs, heading) => {
+    const page = inDocs ?? '../CHANGELOG.md';
     if (heading === undefined) return `[${page}](../${page})`;
     const title = heading.replaceAll(/\s+/g, ' ');
     return `[${title}](../${page}#${anchorOf(title)})`;

@@ -41,7 +41,7 @@ class Wallet extends Machine { static smId = 1; ${WALLET} }
 class Notes extends SqliteMachine { static smId = 2; ${NOTES} }
 class Jobs extends QueueMachine { ${JOBS} }`;
 
-/** docs/upgrading.md, "Classes of 0.2.0". */
+/** CHANGELOG.md, "Classes of 0.2.0". */
 const CLASSES_AFTER_THE_STEPS = `
 import { StrictMachine } from 'gaios';
 import { Machine, QueueMachineV1, SqliteMachine } from 'gaios/migrate';

@@ -31,7 +31,7 @@ import { MachineReplica, REPLICA } from './replica/replica.ts';
 
 /**
  * The class of Gaios 0.2.0 for a state in memory. A node takes it only as the `static previous` of a typed machine, where it
- * replays its old entries (docs/upgrading.md, "Classes of 0.2.0").
+ * replays its old entries (CHANGELOG.md, "Classes of 0.2.0").
  */
 export abstract class Machine<Event = never> extends SnapshotStateMachine implements AnyMachine<Event> {
   /**

@@ -45,7 +45,7 @@ export const LENT: unique symbol = Symbol('shared database');
 
 /**
  * A `Machine` with `migrations` and `this.database` in place of `state`. Like `Machine`, it only replays old data, as the
- * `static previous` of a `StrictSqliteMachine` (docs/upgrading.md, "Classes of 0.2.0").
+ * `static previous` of a `StrictSqliteMachine` (CHANGELOG.md, "Classes of 0.2.0").
  */
 export abstract class SqliteMachine<Event = never> extends SqliteStateMachine implements AnyMachine<Event> {
   abstract override readonly migrations: readonly Migration[];

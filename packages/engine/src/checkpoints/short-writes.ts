@@ -1,6 +1,6 @@
 /**
  * Keeps a start from loading a checkpoint in which Gaios 0.7.0 or earlier wrote a text wrongly, if the log can take its place
- * (docs/upgrading.md, "Changed texts"). Such a checkpoint matches its hashes. If nothing can take its place, it is loaded as
+ * (CHANGELOG.md, "Changed texts"). Such a checkpoint matches its hashes. If nothing can take its place, it is loaded as
  * those versions did, since it has the only copy of all the other values.
  */
 
@@ -55,7 +55,7 @@ export const setAsideShortWrites = async (
     }
     if (wrong[0] === undefined) return;
     if (!(await canReplay(shared, group, usable[wrong.length]).catch(() => false))) {
-      const detail = `a checkpoint is loaded although ${DAMAGE}, since the log cannot take its place. Check your long texts and values (docs/upgrading.md, "Changed texts")`;
+      const detail = `a checkpoint is loaded although ${DAMAGE}, since the log cannot take its place. Check your long texts and values (CHANGELOG.md, "Changed texts")`;
       return telemetry.log('error', detail, { groupIdx, id: wrong[0].id });
     }
     for (const checkpoint of wrong) {

@@ -1,5 +1,5 @@
 /**
- * Recognizes the texts that Gaios 0.7.0 and earlier could write wrongly on Node.js 25.4 and later (docs/upgrading.md). The last
+ * Recognizes the texts that Gaios 0.7.0 and earlier could write wrongly on Node.js 25.4 and later (CHANGELOG.md, "Changed texts"). The last
  * one or two bytes of such a text, or of one of its pieces, kept what the buffer held before. As a rule, that was zeros.
  */
 

@@ -1,4 +1,4 @@
-/** A start on a checkpoint in which Gaios 0.7.0 or earlier may have written a text wrongly (docs/upgrading.md). */
+/** A start on a checkpoint in which Gaios 0.7.0 or earlier may have written a text wrongly (CHANGELOG.md, "Changed texts"). */
 
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { AUDIT_SM_ID } from '@gaios/sm-base';

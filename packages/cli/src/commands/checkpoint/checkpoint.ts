@@ -189,7 +189,7 @@ const loadProblems = async (checkpoint: FoundCheckpoint, place: Workplace, io: C
   const { damage, undecodable, changedTexts = [], skipped } = await examine(checkpoint, place);
   for (const what of changedTexts)
     io.err(
-      `warning: in ${checkpoint.groupIdx}/${checkpoint.id}, ${what} has a text with U+0000 where a letter may be lost (docs/upgrading.md, "Changed texts")\n`,
+      `warning: in ${checkpoint.groupIdx}/${checkpoint.id}, ${what} has a text with U+0000 where a letter may be lost (CHANGELOG.md, "Changed texts")\n`,
     );
   if (skipped !== undefined) io.err(`warning: group ${checkpoint.groupIdx} was not examined: ${skipped}\n`);
   if (damage !== undefined) return [{ code: 'CHECKPOINT_DAMAGED', ...damage }];

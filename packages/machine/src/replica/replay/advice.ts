@@ -1,6 +1,6 @@
 /** Tells the user of a class of Gaios 0.2.0 what to do. */
 
-const PAGE = '(docs/upgrading.md, "Classes of 0.2.0")';
+const PAGE = '(CHANGELOG.md, "Classes of 0.2.0")';
 
 export const onlyReplays = (name: string): string =>
   `${name} extends a class of gaios/migrate, which only replays old data. ` +

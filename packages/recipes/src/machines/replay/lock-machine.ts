@@ -28,7 +28,7 @@ export interface LockEvent {
 
 const claimId = object({ name: text, token: tokenField });
 
-/** Version 1 of the locks. It only replays old data, as the base of a subclass that a newer class names as `previous` (docs/upgrading.md). */
+/** Version 1 of the locks. It only replays old data, as the base of a subclass that a newer class names as `previous` (CHANGELOG.md, "Classes of 0.2.0"). */
 export class LockMachine extends Machine<LockEvent> {
   static readonly smId: number = LOCK_SM_ID;
   static readonly smName: string = 'locks';

@@ -24,7 +24,7 @@ const RANGE_MAX = 1_000;
 /** 0 stands for a key that does not exist. */
 const expected = optional(integer(0));
 
-/** Version 1 of the map. It only replays old data, as the base of a subclass that a newer class names as `previous` (docs/upgrading.md). */
+/** Version 1 of the map. It only replays old data, as the base of a subclass that a newer class names as `previous` (CHANGELOG.md, "Classes of 0.2.0"). */
 export class MapMachine extends Machine<MapEvent> {
   static readonly smId: number = MAP_SM_ID;
   static readonly smName: string = 'map';

@@ -38,7 +38,7 @@ const DEAD_LETTERS_MAX = 100;
 const delay = optional(duration(0));
 const byId = object({ queue: text, id: integer(1) });
 
-/** Version 1 of the queues. It only replays old data, as the base of a subclass that a newer class names as `previous` (docs/upgrading.md). */
+/** Version 1 of the queues. It only replays old data, as the base of a subclass that a newer class names as `previous` (CHANGELOG.md, "Classes of 0.2.0"). */
 export class QueueMachine extends Machine<QueueEvent> {
   static readonly smId: number = QUEUE_SM_ID;
   static readonly smName: string = 'queues';
