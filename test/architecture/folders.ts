@@ -263,7 +263,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     replica: ['protocol', 'determinism', 'hashes', 'schemas', 'replica/replay'],
     'replica/replay': ['protocol', 'replica'],
     classes: ['protocol', 'determinism', 'replica', 'replica/replay'],
-    strict: ['protocol', 'determinism', 'hashes', 'transaction', 'replica', 'classes'],
+    strict: ['protocol', 'determinism', 'hashes', 'transaction', 'schemas', 'replica', 'classes'],
     memory: [
       'protocol',
       'determinism',

@@ -147,14 +147,14 @@ export const checkOptions = (options: RunOptions): void => {
   }
   if (options.workload?.invariant !== undefined && options.stateMachine === undefined)
     throw new GaiosError('INVALID_ARGUMENT', '`workload.invariant` needs `stateMachine`');
+  if (options.from !== undefined && !isModule(machines))
+    throw new GaiosError('INVALID_ARGUMENT', '`from` needs a module as `machines`');
   const isComplete = machines !== undefined || (options.stateMachine && options.workload) !== undefined;
   if (!isComplete && !(EXTENSION in options))
     throw new GaiosError(
       'INVALID_ARGUMENT',
       'a simulation needs `machines`, or else `stateMachine` and `workload`',
     );
-  if (options.from !== undefined && !isModule(machines))
-    throw new GaiosError('INVALID_ARGUMENT', '`from` needs a module as `machines`');
   if (options.deploy !== undefined && isModule(machines))
     throw new GaiosError(
       'INVALID_ARGUMENT',
