@@ -15,7 +15,6 @@ export {
   decodeFrameworkState,
   encodeFrameworkState,
   frameworkPieces,
-  frameworkSteps,
   type FrameworkState,
   type StoredClient,
   type StoredExecution,

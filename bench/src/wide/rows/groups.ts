@@ -2,6 +2,7 @@
 
 import { deepEqual, equal, ok } from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import type { Node } from 'gaios';
 import { bare, listen, syncedLog } from '../bare.ts';
 import { throughEach } from '../interfaces.ts';
@@ -79,7 +80,8 @@ const creation: Row = {
 const fetchText = async (url: string): Promise<string> => (await fetch(url)).text();
 
 const reports = {
-  node: (_, { node }) => Promise.resolve(JSON.stringify(node.status())),
+  // Each report has its own turn of the event loop, as it has through the other interfaces.
+  node: (_, { node }) => setImmediate(JSON.stringify(node.status())),
   http: (_, { adminAddress }) => fetchText(`http://${adminAddress}/status`),
   metrics: (_, { adminAddress }) => fetchText(`http://${adminAddress}/metrics`),
   command: (scene, { variables }) => scene.gaios(['status', '--json'], variables),

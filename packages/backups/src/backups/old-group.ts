@@ -5,7 +5,8 @@ import { decodeDirectory, type DirectoryState } from '@gaios/config-sm';
 import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { decodeSlots, type SlotTable } from '@gaios/engine/internal';
-import { frameworkSteps, type FrameworkState } from '@gaios/proto';
+import type { FrameworkState } from '@gaios/proto';
+import { frameworkSteps } from '@gaios/proto/internal';
 import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
 import { SLOTS_SM_ID } from '@gaios/sm-base/internal';
 
