@@ -28,22 +28,30 @@ export class SharedSchemas {
 
 const schemasWithoutObject = (Class: object, members: Members): Map<string, Schema> => {
   const schemas = new Map<string, Schema>();
-  for (const [name, source] of sourcesOfFields(Class)) {
+  const texts = textsOfClasses(Class);
+  const all = texts.join('\n');
+  for (const [name, source] of sourcesOfFields(texts)) {
     const { schema, handler } = (members.get(name) ?? {}) as { schema?: Schema; handler?: object };
     if (schema === undefined || handler === undefined) continue;
+    const text = textOf(handler);
+    // If the handler is written twice, the member may come from a helper that has replaced this field.
+    if (all.indexOf(text) !== all.lastIndexOf(text)) continue;
     // The schema ends where the handler begins. That also shows that the member comes from this field.
-    const end = source.indexOf(textOf(handler));
+    const end = source.indexOf(text);
     // `@` is an error in code, but not in a string or a comment.
     if (end > 0 && parses(`[${source.slice(0, end).replaceAll(OWN_OBJECT, '@')}]`)) schemas.set(name, schema);
   }
   return schemas;
 };
 
-/** For each field of the class or its bases that defines a command or a view: the source text from its first argument on, or else ''. */
-const sourcesOfFields = (Class: object): Map<string, string> => {
+/** The source of the class, and then those of its bases. */
+const textsOfClasses = (Class: unknown): string[] =>
+  typeof Class === 'function' ? [textOf(Class), ...textsOfClasses(Object.getPrototypeOf(Class))] : [];
+
+/** For each field of the classes that defines a command or a view: the source text from its first argument on, or else ''. */
+const sourcesOfFields = (texts: readonly string[]): Map<string, string> => {
   const sources = new Map<string, string>();
-  for (let each = Class; typeof each === 'function'; each = Object.getPrototypeOf(each) as object) {
-    const text = textOf(each);
+  for (const text of texts) {
     const found = [...text.matchAll(FIELD)];
     // Only a field can be made static. An assignment in a constructor could see the object in a variable.
     const asStatic = text.replaceAll(FIELD, (start, dot) => (dot === '' ? `static ${start}` : start));

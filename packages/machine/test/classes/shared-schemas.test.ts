@@ -83,6 +83,16 @@ test.each([
     'constructor() { super(); this.add = this.command(below(this), () => 1); }',
     'add = this.command(z.int(), () => 1);',
   ],
+  [
+    'a helper of a subclass that repeats the handler',
+    'limited(handler) { return this.command(below(this), handler); } add = this.limited((n) => this.put(n));',
+    'add = this.command(z.int(), (n) => this.put(n));',
+  ],
+  [
+    'a computed name with the same handler',
+    "constructor() { super(); for (const name of ['add']) this[name] = this.command(below(this), () => 1); }",
+    'add = this.command(z.int(), () => 1);',
+  ],
 ])('a schema that reads its machine through %s sees its own group', (_, members, ofBase) => {
   const [one, other] = twoGroupsOf(releaseOf(members, ofBase));
   other.raise();
