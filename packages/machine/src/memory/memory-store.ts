@@ -242,7 +242,7 @@ export class MemoryStore implements Store {
   }
 
   hasTimer(name: string, key: string): boolean {
-    return this.#timers.get(timerKey(name, key)) !== undefined;
+    return this.#timers.head !== undefined && this.timer(name, key) !== undefined;
   }
 
   timersNamed(name: string): readonly StoredTimer[] {

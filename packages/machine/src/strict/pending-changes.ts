@@ -54,7 +54,7 @@ export class PendingChanges implements Changes {
     const changed = this.#timers?.get(timerKey(name, key));
     const existed =
       changed === undefined
-        ? (header.timers > 0 && store.hasTimer(name, key)) ||
+        ? store.hasTimer(name, key) ||
           isWaiting(store, header, name, key) ||
           hasDuration(store, header, name, key)
         : changed.payload !== undefined;

@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import { decodeState } from '@gaios/codec';
 import { decodeEntry, encodeEntry, replicaOf } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
+import { z } from 'zod';
 import { byHand, random } from './by-hand.ts';
 import { newFolder, start } from '@gaios/test-harness/kinds';
 import { stopWritingOldRules, writeOldRules } from '@gaios/test-harness/old-data';
@@ -147,4 +148,17 @@ test('a replay gives each entry the rules that it had', () => {
       .history(0)
       .map(({ revision }) => revision),
   ).toEqual([undefined, undefined, 2]);
+});
+
+test('`cancel` finds a timer that the header does not count, as a savepoint could leave it under 0.2.0', () => {
+  class Alarms extends MemoryNumbers {
+    arm = this.command(z.string(), (key) => this.alarm.set(key, 60_000, key));
+    disarm = this.command(z.string(), (key) => this.alarm.cancel(key));
+    alarm = this.timer(() => {});
+  }
+  const { machine, upgrade, call } = byHand(new Alarms());
+  upgrade(2);
+  call('arm', 'set');
+  Object.assign(replicaOf(machine).header(0), { timers: 0 });
+  expect([call('disarm', 'set'), call('disarm', 'never set')]).toEqual([true, false]);
 });
