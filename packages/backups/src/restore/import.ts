@@ -122,7 +122,8 @@ const build = async (
     .map((node): Member => ({ ...node, storageId: storageIds.get(node.nodeId) ?? '' }))
     .toSorted((a, b) => a.nodeId - b.nodeId);
   const keepsGids = options.keepsGids === true;
-  const groups = newIncarnations(old, { members, listed, destroyed, lacking, keepsGids, drawGid });
+  const conflicts = slotConflicts(new Map(old.map((group) => [group.manifest.groupIdx, slotsOf(group)])));
+  const groups = newIncarnations(old, { members, listed, destroyed, lacking, conflicts, keepsGids, drawGid });
   const bytes = found.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
   const built = members.filter(({ nodeId }) => only === undefined || nodeId === only.nodeId);
   const folderIn = (folder: string, nodeId: number): string =>
@@ -132,7 +133,6 @@ const build = async (
   for (const { nodeId } of built) {
     await fillFolder(folderIn(part, nodeId), nodeId, found, groups, { ...options, onBytes, copyId });
   }
-  const conflicts = slotConflicts(new Map(old.map((group) => [group.manifest.groupIdx, slotsOf(group)])));
   return {
     nodes: built.map(({ nodeId, storageId }) => ({ nodeId, folder: folderIn(out, nodeId), storageId })),
     groups: groups.map(({ groupIdx, instanceId, concluded }) => ({

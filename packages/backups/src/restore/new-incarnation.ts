@@ -20,7 +20,7 @@ import {
   type GroupEntry,
 } from '@gaios/config-sm';
 import { awaitsBootstrap } from '@gaios/config-sm/internal';
-import { MasterStateMachine, VERSIONS_SM_ID, withoutSteps } from '@gaios/engine/internal';
+import { disputesOf, MasterStateMachine, VERSIONS_SM_ID, withoutSteps, type SlotConflict } from '@gaios/engine/internal';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import type { DestroyedGroup, ListedGroup } from '../backups/contents.ts';
 import { directoryOf, slotsOf, type OldGroup } from '../backups/old-group.ts';
@@ -49,6 +49,8 @@ export interface NewIncarnationOptions {
   readonly destroyed?: readonly DestroyedGroup[];
   /** The groups that have no checkpoint, and are to begin empty. */
   readonly lacking: readonly number[];
+  /** No group is to serve a slot that has two owners. */
+  readonly conflicts?: readonly SlotConflict[];
 }
 
 /**
@@ -145,7 +147,7 @@ const newDirectory = (
   entries: DirectoryState['entries'],
   concluded: ReadonlyMap<number, ConcludedConfiguration>,
   withSlots: readonly number[],
-  { members, drawGid, listed, lacking, destroyed = [] }: NewIncarnationOptions,
+  { members, drawGid, listed, lacking, destroyed = [], conflicts = [] }: NewIncarnationOptions,
 ): Uint8Array => {
   const kinds = new Map(listed.map(({ groupIdx, kind }) => [groupIdx, kind]));
   const wereCreated =
@@ -179,6 +181,10 @@ const newDirectory = (
   for (const [groupIdx, entry] of renewed)
     if (groupIdx !== 0 && (withSlots.includes(groupIdx) || entries.get(groupIdx)?.hasSlots === true))
       renewed.set(groupIdx, { ...entry, hasSlots: true });
+  for (const [groupIdx, { compared: _old, ...entry }] of renewed) {
+    const disputed = disputesOf(conflicts, groupIdx);
+    renewed.set(groupIdx, { ...entry, ...(disputed.length > 0 && { compared: { gid: entry.gid, disputed } }) });
+  }
   return encoded(new Map([...renewed].toSorted(([a], [b]) => a - b)));
 };
 

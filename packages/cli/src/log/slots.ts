@@ -48,4 +48,4 @@ export const conflictsWarning = (conflicts: readonly SlotConflict[]): string =>
     ? ''
     : `${conflictLines(conflicts)
         .map((line) => `warning: ${line}\n`)
-        .join('')}Start the nodes, but let no callers in yet. ${CONFLICT_ADVICE}.\n`;
+        .join('')}Calls for these slots fail until you have chosen their owners. Start the nodes. ${CONFLICT_ADVICE}.\n`;

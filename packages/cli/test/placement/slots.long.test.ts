@@ -1,6 +1,6 @@
 /** `gaios slots` on a real node, calls over HTTP that follow a move, and what backups and restores make of moves. */
 
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, jest, test } from '@jest/globals';
@@ -231,6 +231,57 @@ test('backups during moves, and restores to times within moves, have every key a
   }
 });
 
+/** `slot` began in the group with the same number. */
+const refusesOnlyItsSlot = async (node: Node, slot: number) => {
+  const [[key], [other]] = [keysIn(slot, 1), keysIn(slot + 2, 1)];
+  const place = { slot, epoch: 0 };
+  const calls = await Promise.allSettled([
+    node.propose(slot, valueOf(key, 9), SHARDS, { place }),
+    node.propose(slot, valueOf(key, 9), SHARDS),
+    node.read(slot, SHARDS, key, { place, consistency: 'local' }),
+    node.stateMachine(SHARDS, { key }).propose(valueOf(key, 9)),
+    node.stateMachine(SHARDS, { key }).read(key),
+  ]);
+  expect(calls).toMatchObject(calls.map(() => ({ reason: { code: 'SLOT_CONFLICT' } })));
+  expect(await node.stateMachine(SHARDS, { key: other }).propose(valueOf(other, 1))).toBeGreaterThan(0);
+};
+
+test('a repaired group does not serve a slot that it had given away, and compares its slots only once', async () => {
+  const [nodes, folders] = [await localAddresses([1, 2]), [newFolder(), newFolder()]];
+  const boot = (nodeId: number) => start({ nodeId, nodes, dataDir: folders[nodeId - 1], groupCount: 2 });
+  const bootBoth = () => Promise.all([boot(1), boot(2)]);
+  const stopAll = () => Promise.all([...running].map(stop));
+  const [key] = keysIn(1, 1);
+  let [one, two] = await bootBoth();
+  await one.handle(key).propose(valueOf(key, 1));
+  await two.node.removeMember(1, 1);
+  await one.node.createGroup({ groupIdx: 2, members: [1], kind: 'shards' });
+  await stopAll();
+  const older = newFolder();
+  cpSync(folders[1], older, { recursive: true });
+
+  [one, two] = await bootBoth();
+  await one.node.moveSlot(SHARDS, 1, 2);
+  await one.handle(key).propose(valueOf(key, 2));
+  await stopAll();
+  folders[1] = older;
+  const [, hash] = /--plan-hash (\w+)/.exec((await gaios(['repair', 'plan', '--restored', ...folders])).out);
+  expect(await gaios(['repair', 'apply', '--plan-hash', hash, '--as', 'production', ...folders])).toMatchObject({ code: 0 });
+
+  [one, two] = await bootBoth();
+  await refusesOnlyItsSlot(two.node, 1);
+  expect(await two.admin('slots', 'assign', 1, '--to', 2, '--delete-others')).toMatchObject({ code: 0 });
+  await one.node.readBarrier(0);
+  expect(await two.handle(key).propose(valueOf(key, 3))).toBe(3);
+
+  // Neither group 0 nor group 2 has a quorum now.
+  await stopAll();
+  two = await boot(2);
+  const [other] = keysIn(3, 1);
+  const { result } = await two.node.read(1, SHARDS, other, { place: { slot: 3, epoch: 0 } });
+  expect(result).toEqual([1]);
+});
+
 test('groups from different moments: the commands and the status name the slot, and `assign` mends it', async () => {
   const { node, handle, settled, to } = await startArchived();
   const instances = () => node.status().groups.map(({ executedUpTo }) => executedUpTo);
@@ -254,6 +305,7 @@ test('groups from different moments: the commands and the status name the slot, 
   const twice = await restoreAt(before[0], after[1], after[2]);
   expect(twice.err).toContain(`warning: ${TWO}`);
   const first = await start(twice.options);
+  await refusesOnlyItsSlot(first.node, 0);
   await until('the comparison', () => first.node.status().groups[0].slotProblems !== undefined);
   expect(await first.admin('status', '--check')).toMatchObject({
     code: 1,
@@ -269,6 +321,7 @@ test('groups from different moments: the commands and the status name the slot, 
   const repair = await gaios(['repair', 'apply', '--plan-hash', hash, '--as', 'production', dataDir]);
   expect(repair).toMatchObject({ code: 0, err: expect.stringContaining(`warning: ${TWO}`) });
   const second = await start(twice.options);
+  await refusesOnlyItsSlot(second.node, 0);
   expect((await second.admin('slots', 'assign', 0, '--to', 1, '--delete-others')).err).toContain(
     'name group 2 or 0',
   );

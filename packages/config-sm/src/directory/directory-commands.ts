@@ -49,6 +49,9 @@ export interface DirectoryCommandMap {
   destroy: Ending;
   /** Slots are about to move from or to the group. From now on it cannot be destroyed. */
   keep: { readonly groupIdx: number };
+  /** Sets `GroupEntry.compared`. Under the same gid, it can only end disputes. So a late command does no harm. */
+  compared: {
+ readonly groupIdx: number; readonly gid: number; readonly disputed: readonly (readonly [smId: number, slot: number])[] };
   /** A member has no work of the group left. When all members have said so, the group's data may be deleted. */
   drained: Ending & { readonly nodeId: number };
   /** The group's data may be deleted, even if some members have not reported `drained`. */
@@ -110,6 +113,8 @@ const checks: Checks = {
   destroy: (command) => endingProblem(command),
   drop: (command) => endingProblem(command),
   keep: (command) => indexProblem(command),
+  compared: (command) =>
+    indexProblem(command) ?? (isComparison(command) ? undefined : 'a comparison has a gid and a list of slots'),
   drained: (command) => endingProblem(command) ?? nodeProblem(command),
   announce: (command) => nodeProblem(command) ?? kindsProblem(command),
   pause: ({ isPaused }) => (typeof isPaused === 'boolean' ? undefined : 'isPaused is true or false'),
@@ -133,7 +138,7 @@ export const problemOf = (command: unknown): Problem => {
 
 /** Group 0 holds the directory. It can be neither created nor destroyed. */
 const indexProblem = ({ op, groupIdx }: Readonly<Record<string, unknown>>): Problem => {
-  const min = op === 'update' ? 0 : 1;
+  const min = op === 'update' || op === 'compared' ? 0 : 1;
   if (isCount(groupIdx) && groupIdx >= min && groupIdx <= GROUP_IDX_MAX) return undefined;
   return `groupIdx is an integer from ${min} to ${GROUP_IDX_MAX}`;
 };
@@ -170,6 +175,12 @@ export const areSpeakers = (speakers: unknown): speakers is readonly Speaker[] =
   speakers.every(
     (each) => isRecord(each) && isNodeId(each['nodeId']) && typeof each['storageId'] === 'string',
   );
+
+export const isComparison = (value: unknown): boolean =>
+  isRecord(value) &&
+  isCount(value['gid']) &&
+  Array.isArray(value['disputed']) &&
+  value['disputed'].every((each) => Array.isArray(each) && each.length === 2 && each.every(isCount));
 
 /** The list may be absent. */
 export const areGids = (gids: unknown): boolean =>

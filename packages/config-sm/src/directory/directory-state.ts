@@ -9,6 +9,7 @@ import { isCount } from '@gaios/sm-base/internal';
 import {
   areGids,
   areSpeakers,
+  isComparison,
   problemOf,
   type DirectoryCommand,
   type DirectoryCommandKind,
@@ -38,6 +39,8 @@ export interface GroupEntry {
   readonly drained?: readonly number[];
   /** It may own slots that have moved, or know where they are. */
   readonly hasSlots?: true;
+  /** After a repair or a restore: the slots that another group owns, too, as found when this group had that gid. */
+  readonly compared?: { readonly gid: number; readonly disputed: readonly (readonly [smId: number, slot: number])[] };
 }
 
 /** Whether the group was created, and has not reported its bootstrap. Until then, `createGroup` does not succeed. */
@@ -138,6 +141,12 @@ const executions: Executions = {
     return entry?.state === 'live'
       ? done({ ...entry, hasSlots: true })
       : refused('UNKNOWN_GROUP', { groupIdx });
+  },
+  compared: (entries, { groupIdx, gid, disputed }) => {
+    const entry = entries.get(groupIdx);
+    if (entry === undefined || entry.state === 'destroyed') return refused('UNKNOWN_GROUP', { groupIdx });
+    const before = new Set((entry.compared?.gid === gid ? entry.compared.disputed : disputed).map(String));
+    return done({ ...entry, compared: { gid, disputed: disputed.filter((each) => before.has(String(each))) } });
   },
   drained: (entries, { groupIdx, gid, life, nodeId }) => {
     const entry = entries.get(groupIdx);
@@ -267,8 +276,8 @@ const STATES: ReadonlySet<unknown> = new Set<GroupState>(['live', 'draining', 'd
 
 const isEntry = (entry: unknown): entry is GroupEntry => {
   if (!isRecord(entry)) return false;
-  const { groupIdx, gid, life, state, version, members, kind, drained = [], formerGids } = entry;
-  if (!areGids(formerGids)) return false;
+  const { groupIdx, gid, life, state, version, members, kind, drained = [], formerGids, compared } = entry;
+  if (!areGids(formerGids) || (compared !== undefined && !isComparison(compared))) return false;
   if (!Array.isArray(drained) || !drained.every(isCount)) return false;
   if (![groupIdx, gid, life, version].every(isCount) || !STATES.has(state) || typeof kind !== 'string') {
     return false;

@@ -45,6 +45,18 @@ describe('the directory of groups', () => {
     expect(told).toEqual(groups.entries);
   });
 
+  test('lets a late comparison of slots begin no dispute again, unless the group was repaired again', () => {
+    const { groups, run } = directory(found);
+    const disputedAfter = (gid: number, ...slots: number[]) => {
+      run({ op: 'compared', groupIdx: 0, gid, disputed: slots.map((slot) => [1, slot]) });
+      const loaded = directory().groups;
+      loaded.loadState(groups.encodeState());
+      return loaded.get(0).compared.disputed.map(([, slot]) => slot);
+    };
+    expect([disputedAfter(5, 2, 4), disputedAfter(5, 4), disputedAfter(5, 2, 4), disputedAfter(6, 2)]).toEqual([[2, 4], [4], [4], [2]]);
+    expect(() => run({ op: 'compared', groupIdx: 0, gid: 5, disputed: [2] })).toThrow('a list of slots');
+  });
+
   test('keeps the initial voters of a group until it is bootstrapped, where an earlier Gaios need not agree', () => {
     const founders = [{ nodeId: 1, storageId: 'one' }];
     const { groups, run } = directory(found, create({ founders }));

@@ -105,6 +105,10 @@ export class DirectoryManager {
     return this.calls.keep(...parameters);
   }
 
+  compared(...parameters: Parameters<DirectoryCalls['compared']>): Promise<void> {
+    return this.calls.compared(...parameters);
+  }
+
   entryOf(groupIdx: number): GroupEntry | undefined {
     return this.machine.get(groupIdx);
   }

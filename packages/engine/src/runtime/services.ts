@@ -19,7 +19,7 @@ export interface ServicesContext<G extends ServedGroup = ServedGroup> extends No
   readonly groups: { readonly all: readonly G[]; at(groupIdx: number): G | undefined };
   readonly directory: Pick<
     DirectoryManager,
-    'entryOf' | 'exists' | 'awaitsBootstrap' | 'absence' | 'startGroups' | 'show' | 'keep'
+    'entryOf' | 'exists' | 'awaitsBootstrap' | 'absence' | 'startGroups' | 'show' | 'keep' | 'compared'
   >;
   /** A machine has a new version from this instance on, so its group needs a checkpoint. */
   readonly upgraded: (groupIdx: number, instanceId: number) => void;
@@ -44,7 +44,13 @@ export interface Services {
     group: ControlledGroup,
     smId: number,
     values: readonly Uint8Array[],
-    options: Pick<ProposeOptions, 'signal' | 'minVersion'> & { readonly timeoutMs: number },
+    options: Pick<ProposeOptions, 'signal' | 'minVersion' | 'place'> & { readonly timeoutMs: number },
+  ): Promise<unknown> | undefined;
+  /** The same for a user's query. It is refused if its slot has two owners. */
+  admitRead(
+    group: ServedGroup,
+    smId: number,
+    options: Pick<ProposeOptions, 'signal' | 'place'> & { readonly timeoutMs: number },
   ): Promise<unknown> | undefined;
   /** The group has executed something, or its leader may have changed. */
   changed(groupIdx: number): void;

@@ -24,19 +24,21 @@ const MEASURE_MS = 1_000;
 /** How long a comparison may take, and when it is repeated if it has failed or found a conflict. */
 const COMPARE_MS = 10_000;
 const AGAIN_MS = 2_000;
+/** How long a group may take to answer, if the directory knows of no move of it. */
+const UNMARKED_MS = 3_000;
 
 type Look = ReadonlyMap<number, NodeAnswer<'slotRows'> & { readonly atMs: number }>;
 
 const rowsOf = (look: Look): SlotRows =>
   new Map(Array.from(look, ([groupIdx, { rows }]) => [groupIdx, new Map(rows)]));
 
+const hasChanged = (slot: number, before: SlotRows, after: SlotRows): boolean =>
+  [...after].some(([groupIdx, rows]) => before.get(groupIdx)?.get(slot)?.revision !== rows.get(slot)?.revision);
+
 /** The groups are asked at different moments. So a conflict counts only if no row of its slot has changed between two looks. */
 const conflictsOf = (smId: number, before: SlotRows, after: SlotRows): SlotConflict[] =>
   slotConflicts(new Map(Array.from(after, ([groupIdx, rows]) => [groupIdx, new Map([[smId, rows]])]))).filter(
-    ({ slot }) =>
-      [...after].every(
-        ([groupIdx, rows]) => before.get(groupIdx)?.get(slot)?.revision === rows.get(slot)?.revision,
-      ),
+    ({ slot }) => !hasChanged(slot, before, after),
   );
 
 export class SlotSurvey {
@@ -91,6 +93,40 @@ export class SlotSurvey {
     return { smId, staticGroups, groups, moves, conflicts: conflictsOf(smId, before, rows) };
   }
 
+  /** Unlike `show`, it misses no conflict of a slot that is moving: it looks until it has seen each slot at rest. */
+  async lastingConflicts(smId: number): Promise<SlotConflict[]> {
+    const options = { timeoutMs: COMPARE_MS };
+    await this.#markAgain(smId);
+    const look = async (): Promise<SlotRows> => rowsOf(await this.#look(smId, options, 1));
+    const open = new Set(Array(this.#moves.groupsOf(smId) * SLOTS_PER_GROUP).keys());
+    const found: SlotConflict[] = [];
+    for (let before = await look(); open.size > 0; ) {
+      const after = await look();
+      found.push(...conflictsOf(smId, before, after).filter(({ slot }) => open.has(slot)));
+      for (const slot of open) if (!hasChanged(slot, before, after)) open.delete(slot);
+      before = after;
+    }
+    return found;
+  }
+
+  /** A repair of group 0 may have lost marks. A group that is broken, and never had a mark, must not stop the others. */
+  async #markAgain(smId: number): Promise<void> {
+    const { clock, directory, groups } = this.#context;
+    const [first, options] = [groups.at(0), { timeoutMs: UNMARKED_MS }];
+    if (first?.view.configuration.formerEras === undefined) return;
+    await first.requireClusterVersion('comparing slots', options);
+    const marked = new Set([0, ...this.#marked()]);
+    const mark = async (groupIdx: number): Promise<void> => {
+      const answer = await persist(clock, options, 'the group has not answered', (left) =>
+        this.#groups.rows(groupIdx, smId, left()),
+      ).catch(() => undefined);
+      if (answer !== undefined && answer.rows.length > 0) await directory.keep(groupIdx, options);
+    };
+    await Promise.all(
+      directory.show().flatMap(({ groupIdx, state }) => (state === 'live' && !marked.has(groupIdx) ? mark(groupIdx) : [])),
+    );
+  }
+
   /** Makes a group the only owner of a slot that is in conflict. The other groups delete what they have of it. */
   async assign(to: SlotAt, options: AttemptOptions): Promise<void> {
     const { smId, slot } = to;
@@ -99,7 +135,7 @@ export class SlotSurvey {
     await persist(this.#context.clock, options, `slot ${slot} was not assigned in time`, async (left) => {
       const [before, rows] = [rowsOf(await this.#look(smId, left())), rowsOf(await this.#look(smId, left()))];
       const { owners, isSound } = ownersOf(rows, slot, firstGroup);
-      if (isSound && owners[0] === to.groupIdx) return true;
+      if (isSound && owners[0] === to.groupIdx) return this.#endDisputes(to, left).then(() => true);
       isTorn ||= conflictsOf(smId, before, rows).some((each) => each.slot === slot);
       if (!isTorn && !isSound) return undefined;
       if (!isTorn) throw invalid(`slot ${slot} has one owner, group ${owners[0]}, so it can only be moved`);
@@ -122,6 +158,17 @@ export class SlotSurvey {
       }
       return undefined;
     });
+  }
+
+  async #endDisputes({ smId, slot }: SlotAt, left: TimeLeft): Promise<void> {
+    const { directory, groups } = this.#context;
+    for (const { groupIdx } of directory.show()) {
+      const { gid = 0, disputed: before = [] } = directory.entryOf(groupIdx)?.compared ?? {};
+      const disputed = before.filter((each) => each[0] !== smId || each[1] !== slot);
+      if (disputed.length === before.length) continue;
+      await groups.at(0)?.requireClusterVersion('assigning a slot', left());
+      await directory.compared({ groupIdx, gid, disputed }, left());
+    }
   }
 
   /** A group has changed in the directory, perhaps by a repair. */
@@ -170,8 +217,8 @@ export class SlotSurvey {
       .flatMap(({ groupIdx }) => (directory.entryOf(groupIdx)?.hasSlots === true ? groupIdx : []));
   }
 
-  /** Asks the first groups, and those that have taken part in a move. */
-  #look(smId: number, options: AttemptOptions): Promise<Look> {
+  /** Asks the first groups, or `firstCount` of them, and those that have taken part in a move. */
+  #look(smId: number, options: AttemptOptions, firstCount?: number): Promise<Look> {
     const { clock, groups } = this.#context;
     const staticGroups = this.#moves.groupsOf(smId);
     const ask = async (groupIdx: number, left: TimeLeft) => {
@@ -192,7 +239,7 @@ export class SlotSurvey {
     return persist(clock, options, 'not all groups have answered', async (left) => {
       // This node's copy of the directory may lag.
       await groups.at(0)?.read(left());
-      const groupIdxs = [...new Set([...Array(staticGroups).keys(), ...this.#marked()])].toSorted(
+      const groupIdxs = [...new Set([...Array(firstCount ?? staticGroups).keys(), ...this.#marked()])].toSorted(
         (a, b) => a - b,
       );
       return new Map((await Promise.all(groupIdxs.map((groupIdx) => ask(groupIdx, left)))).flat());

@@ -15,6 +15,7 @@ import type { MachinesStatus } from '../api/service-types.ts';
 import type { SlotMove, SpreadOptions } from '../api/slot-types.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import type { NodeService } from '../machines/requests.ts';
+import { SlotDisputes } from './slot-disputes.ts';
 import { SlotDriver } from './slot-driver.ts';
 import { SlotGroups } from './slot-groups.ts';
 import { checkInteger, PAUSE_MS, persist, SlotMoves } from './slot-moves.ts';
@@ -26,6 +27,7 @@ const CONCURRENCY = { default: 4, max: 64 };
 export class Slots {
   readonly moves: SlotMoves;
   readonly survey: SlotSurvey;
+  readonly disputes: SlotDisputes;
   readonly #context: MachinesContext;
   readonly #staticGroups: ReadonlyMap<number, number>;
   readonly #driver: SlotDriver;
@@ -37,6 +39,7 @@ export class Slots {
     this.#driver = new SlotDriver(context, groups);
     this.moves = new SlotMoves(context, groups, staticGroups);
     this.survey = new SlotSurvey(context, groups, this.moves, () => this.smIds);
+    this.disputes = new SlotDisputes(context, this.survey, () => this.smIds);
   }
 
   /** The machines whose slots can move. */
@@ -51,6 +54,7 @@ export class Slots {
     const group = this.#context.groups.at(groupIdx);
     if (group === undefined) return;
     this.#driver.changed(group);
+    this.disputes.changed(group);
     if (groupIdx === 0) this.survey.review(group.leads && group.hasReplayed);
   }
 
@@ -62,6 +66,7 @@ export class Slots {
   close(): void {
     this.#driver.close();
     this.survey.close();
+    this.disputes.close();
   }
 
   status(groupIdx: number): Pick<MachinesStatus, 'movingSlots' | 'slotProblems'> {
