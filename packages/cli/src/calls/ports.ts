@@ -11,6 +11,7 @@ import { printable } from '@gaios/sm-base';
 import { asksForTls, meansNoTls } from '@gaios/sm-base/internal';
 import { bearer } from '../credential-files.ts';
 import { CliError } from '../failure.ts';
+import { isRemote, refusesPlainText } from '../plain-text.ts';
 
 export interface PortsParts {
   readonly urls: readonly URL[];
@@ -48,6 +49,8 @@ export class ClientPorts {
   readonly #parts: PortsParts;
   /** Counts the nodes that have failed. */
   #turn = 0;
+  /** The ports that were asked, and take plain HTTP. */
+  readonly #plain = new Set<URL>();
 
   constructor(parts: PortsParts) {
     this.#parts = parts;
@@ -65,7 +68,9 @@ export class ClientPorts {
       const url = urls[this.#turn % urls.length] as URL;
       try {
         const leftMs = Math.ceil(Math.max(1, Math.min(attemptMs, endMs - performance.now())));
-        return (await this.#bodyOf(await this.#send(url, request, leftMs), url, request)) as T;
+        await this.#checkPlain(url, leftMs);
+        const response = await this.#send(url, request, leftMs, this.#parts.token());
+        return (await this.#bodyOf(response, url, request)) as T;
       } catch (error) {
         if (!(error instanceof PassingError)) throw error;
         if (error.exit === 'unreachable') unreached.push(error.message);
@@ -80,20 +85,34 @@ export class ClientPorts {
     }
   }
 
-  #send(base: URL, request: PortRequest, timeoutMs: number): Promise<IncomingMessage> {
-    const { tls, token, signal } = this.#parts;
-    const { path, query, body } = request;
+  /** Asks with a preflight, which needs no token, and does not reach `authenticate`. */
+  async #checkPlain(url: URL, timeoutMs: number): Promise<void> {
+    if (url.protocol === 'https:' || !isRemote(url.hostname) || this.#plain.has(url)) return;
+    const request = { path: '/machines', method: 'OPTIONS' };
+    const response = await this.#send(url, request, timeoutMs, undefined);
+    const body = await this.#textOf(response, url, request);
+    if (refusesPlainText(response, body)) this.#answerOf(response, body, url, request);
+    this.#plain.add(url);
+  }
+
+  #send(
+    base: URL,
+    request: PortRequest & { readonly method?: string },
+    timeoutMs: number,
+    token: string | undefined,
+  ): Promise<IncomingMessage> {
+    const { tls, signal } = this.#parts;
+    const { path, query, body, method = body === undefined ? 'GET' : 'POST' } = request;
     const url = new URL(base.href.replace(/\/$/, '') + path);
     for (const [name, value] of Object.entries(query === undefined ? {} : { ...query, timeoutMs }))
       if (value !== undefined) url.searchParams.set(name, String(value));
-    const given = token();
     const headers = {
       ...request.headers,
-      ...(given !== undefined && { authorization: bearer(given) }),
+      ...(token !== undefined && { authorization: bearer(token) }),
       ...(body !== undefined && { 'content-type': 'application/json' }),
     };
     const isSecure = url.protocol === 'https:';
-    const options = { method: body === undefined ? 'GET' : 'POST', headers, agent: false, signal, ...tls };
+    const options = { method, headers, agent: false, signal, ...tls };
     return new Promise((resolve, reject) => {
       let isConnected = false;
       const sent = (isSecure ? httpsRequest : httpRequest)(
@@ -112,10 +131,17 @@ export class ClientPorts {
   }
 
   async #bodyOf(response: IncomingMessage, url: URL, request: PortRequest): Promise<object> {
-    const { statusCode: status = 0 } = response;
-    const body = await text(response).catch((cause: Error) => {
+    return this.#answerOf(response, await this.#textOf(response, url, request), url, request);
+  }
+
+  #textOf(response: IncomingMessage, url: URL, request: PortRequest): Promise<string> {
+    return text(response).catch((cause: Error) => {
       throw this.#lost(url, whyLost(cause), request);
     });
+  }
+
+  #answerOf(response: IncomingMessage, body: string, url: URL, request: PortRequest): object {
+    const { statusCode: status = 0 } = response;
     if (asksForTls(response))
       throw this.#lost(url, 'the port speaks TLS: use --tls-ca, or https://', undefined);
     const answer = objectIn(body);

@@ -53,6 +53,33 @@ const plainProgram = `
   console.log(JSON.stringify([await status([], {}), await status(['--allow-plain-http'], {}), await status([], variable)]));
   server.close();`;
 
+/** Gives the commands a token and plain addresses, and reports the tokens that arrive at the node's two ports. */
+const tokenProgram = (options: object): string => `
+  import { subscribe } from 'node:diagnostics_channel';
+  import { writeFileSync } from 'node:fs';
+  import { createServer } from 'node:http';
+  import { execFile } from 'node:child_process';
+  import { Node, StateMachine } from ${built('../../../node/dist/index.js')};
+  class Echo extends StateMachine { smId = 1; execute() {} query(text) { return text; } }
+  const [server, nodes] = [createServer(), [{ nodeId: 1, address: '127.0.0.1:7100' }]];
+  const node = await Node.run({
+    nodeId: 1, nodes, dataDir: 'data', adminAddress: '0.0.0.0:7200', secret: '${secret}', stateMachines: () => [new Echo()],
+    clients: { server, path: '/', token: '${adminToken}', expose: [1] }, ...${JSON.stringify(options)},
+  });
+  await node.readBarrier(0);
+  server.listen(7300, '0.0.0.0');
+  let isSent;
+  subscribe('http.server.request.start', ({ request }) => (isSent ||= 'authorization' in request.headers));
+  writeFileSync('token', '${adminToken}');
+  const run = (line) => new Promise((resolve) => {
+    isSent = false;
+    const args = [new URL(${built('../../dist/main.js')}).pathname, ...line.split(' '), '--token-file', 'token'];
+    execFile(process.execPath, args, (error, _, err) => resolve({ isSent, hasFailed: error !== null, err }));
+  });
+  console.log(JSON.stringify([await run('status --admin 192.0.2.1:7200'), await run('call 1 read 7 --clients 192.0.2.1:7300')]));
+  await node.close();
+  server.close();`;
+
 const answersOf = (options: object): Promise<unknown> => outputOf(program(options));
 
 const outputOf = async (source: string): Promise<unknown> => {
@@ -92,6 +119,13 @@ needs('namespaces', 'ip')(
     ]);
   },
 );
+
+needs('namespaces', 'ip')('the command sends its token in plain text only to a port that takes it so', async () => {
+  const refused = { isSent: false, hasFailed: true, err: expect.stringContaining('encryptedNetwork') };
+  expect(await outputOf(tokenProgram({}))).toMatchObject([refused, refused]);
+  const served = { isSent: true, hasFailed: false };
+  expect(await outputOf(tokenProgram({ adminToken, encryptedNetwork: true }))).toMatchObject([served, served]);
+}, 120_000);
 
 needs('namespaces', 'ip')('with encryptedNetwork, the token reads in plain HTTP', async () => {
   const answers = {
