@@ -66,7 +66,6 @@ export const devSettings = (
   dataDir: join(folder, `node-${own.nodeId}`),
   secretFile: devSecret(folder),
   adminAddress: own.admin,
-  adminShowsValues: true,
   development: true,
   'clients.address': own.clients,
   logLevel: 'warn',

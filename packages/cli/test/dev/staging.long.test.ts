@@ -77,6 +77,10 @@ test('a copy performs no effect until it is told to, and touches neither the bac
   expect(shell(`"$0" "$1" status --admin ${/GAIOS_ADMIN=([^,]+)/.exec(project.process.out)[1]}`)).toContain(
     'node 1: effects are off',
   );
+  const dump = `"$0" "$1" log dump --group 1 --admin ${/GAIOS_ADMIN=([^,]+)/.exec(project.process.out)[1]}`;
+  expect(shell(`${dump} --secret-file copy/secret`)).toContain('place');
+  const values = await fetch(`${/http:\S+console/.exec(project.process.out)[0]}/values?group=1`);
+  expect(values.status).toBe(401);
   await stopsWithoutEffects();
 
   // The folders of the nodes say that they are a copy, too.
