@@ -20,7 +20,13 @@ import {
   type GroupEntry,
 } from '@gaios/config-sm';
 import { awaitsBootstrap } from '@gaios/config-sm/internal';
-import { disputesOf, MasterStateMachine, VERSIONS_SM_ID, withoutSteps, type SlotConflict } from '@gaios/engine/internal';
+import {
+  disputesOf,
+  MasterStateMachine,
+  VERSIONS_SM_ID,
+  withoutSteps,
+  type SlotConflict,
+} from '@gaios/engine/internal';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import type { DestroyedGroup, ListedGroup } from '../backups/contents.ts';
 import { directoryOf, slotsOf, type OldGroup } from '../backups/old-group.ts';
@@ -183,7 +189,10 @@ const newDirectory = (
       renewed.set(groupIdx, { ...entry, hasSlots: true });
   for (const [groupIdx, { compared: _old, ...entry }] of renewed) {
     const disputed = disputesOf(conflicts, groupIdx);
-    renewed.set(groupIdx, { ...entry, ...(disputed.length > 0 && { compared: { gid: entry.gid, disputed } }) });
+    renewed.set(groupIdx, {
+      ...entry,
+      ...(disputed.length > 0 && { compared: { gid: entry.gid, disputed } }),
+    });
   }
   return encoded(new Map([...renewed].toSorted(([a], [b]) => a - b)));
 };

@@ -48,4 +48,6 @@ export const conflictsWarning = (conflicts: readonly SlotConflict[]): string =>
     ? ''
     : `${conflictLines(conflicts)
         .map((line) => `warning: ${line}\n`)
-        .join('')}Calls for these slots fail until you have chosen their owners. Start the nodes. ${CONFLICT_ADVICE}.\n`;
+        .join(
+          '',
+        )}Calls for these slots fail until you have chosen their owners. Start the nodes. ${CONFLICT_ADVICE}.\n`;

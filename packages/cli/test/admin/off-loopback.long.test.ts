@@ -120,12 +120,19 @@ needs('namespaces', 'ip')(
   },
 );
 
-needs('namespaces', 'ip')('the command sends its token in plain text only to a port that takes it so', async () => {
-  const refused = { isSent: false, hasFailed: true, err: expect.stringContaining('encryptedNetwork') };
-  expect(await outputOf(tokenProgram({}))).toMatchObject([refused, refused]);
-  const served = { isSent: true, hasFailed: false };
-  expect(await outputOf(tokenProgram({ adminToken, encryptedNetwork: true }))).toMatchObject([served, served]);
-}, 120_000);
+needs('namespaces', 'ip')(
+  'the command sends its token in plain text only to a port that takes it so',
+  async () => {
+    const refused = { isSent: false, hasFailed: true, err: expect.stringContaining('encryptedNetwork') };
+    expect(await outputOf(tokenProgram({}))).toMatchObject([refused, refused]);
+    const served = { isSent: true, hasFailed: false };
+    expect(await outputOf(tokenProgram({ adminToken, encryptedNetwork: true }))).toMatchObject([
+      served,
+      served,
+    ]);
+  },
+  120_000,
+);
 
 needs('namespaces', 'ip')('with encryptedNetwork, the token reads in plain HTTP', async () => {
   const answers = {

@@ -244,7 +244,7 @@ test.each([
   });
 });
 
-test('running nodes that are stalled do not call the operations from the stall on executed', async () => {
+test('running nodes name a stall, and the dump of their folder says that it cannot', async () => {
   class Picky extends StateMachine {
     smId = 1;
     execute(value: Uint8Array) {
@@ -261,7 +261,11 @@ test('running nodes that are stalled do not call the operations from the stall o
     return logJson('dump', '--admin', node.adminAddress, '--secret-file', secretFile);
   };
   const options = { secret, adminAddress: '127.0.0.1:0', stateMachines: () => [new Picky()] };
-  const { lines } = await withNode(newFolder(), dump, options);
+  const data = newFolder();
+  const { lines } = await withNode(data, dump, options);
   const statuses = lines.filter(({ smId }) => smId === 1).map(({ status }) => status);
   expect(statuses).toEqual(['executed', 'stalled', 'stalled']);
+  expect((await gaios(['log', 'dump', data])).err).toMatch(
+    /^From instance \d+ on, "executed" may also mean .* stalled/,
+  );
 });

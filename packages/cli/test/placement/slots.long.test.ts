@@ -266,7 +266,9 @@ test('a repaired group does not serve a slot that it had given away, and compare
   await stopAll();
   folders[1] = older;
   const [, hash] = /--plan-hash (\w+)/.exec((await gaios(['repair', 'plan', '--restored', ...folders])).out);
-  expect(await gaios(['repair', 'apply', '--plan-hash', hash, '--as', 'production', ...folders])).toMatchObject({ code: 0 });
+  expect(
+    await gaios(['repair', 'apply', '--plan-hash', hash, '--as', 'production', ...folders]),
+  ).toMatchObject({ code: 0 });
 
   [one, two] = await bootBoth();
   await refusesOnlyItsSlot(two.node, 1);

@@ -51,7 +51,10 @@ export interface DirectoryCommandMap {
   keep: { readonly groupIdx: number };
   /** Sets `GroupEntry.compared`. Under the same gid, it can only end disputes. So a late command does no harm. */
   compared: {
- readonly groupIdx: number; readonly gid: number; readonly disputed: readonly (readonly [smId: number, slot: number])[] };
+    readonly groupIdx: number;
+    readonly gid: number;
+    readonly disputed: readonly (readonly [smId: number, slot: number])[];
+  };
   /** A member has no work of the group left. When all members have said so, the group's data may be deleted. */
   drained: Ending & { readonly nodeId: number };
   /** The group's data may be deleted, even if some members have not reported `drained`. */
@@ -114,7 +117,8 @@ const checks: Checks = {
   drop: (command) => endingProblem(command),
   keep: (command) => indexProblem(command),
   compared: (command) =>
-    indexProblem(command) ?? (isComparison(command) ? undefined : 'a comparison has a gid and a list of slots'),
+    indexProblem(command) ??
+    (isComparison(command) ? undefined : 'a comparison has a gid and a list of slots'),
   drained: (command) => endingProblem(command) ?? nodeProblem(command),
   announce: (command) => nodeProblem(command) ?? kindsProblem(command),
   pause: ({ isPaused }) => (typeof isPaused === 'boolean' ? undefined : 'isPaused is true or false'),

@@ -40,7 +40,10 @@ export interface GroupEntry {
   /** It may own slots that have moved, or know where they are. */
   readonly hasSlots?: true;
   /** After a repair or a restore: the slots that another group owns, too, as found when this group had that gid. */
-  readonly compared?: { readonly gid: number; readonly disputed: readonly (readonly [smId: number, slot: number])[] };
+  readonly compared?: {
+    readonly gid: number;
+    readonly disputed: readonly (readonly [smId: number, slot: number])[];
+  };
 }
 
 /** Whether the group was created, and has not reported its bootstrap. Until then, `createGroup` does not succeed. */
@@ -146,7 +149,10 @@ const executions: Executions = {
     const entry = entries.get(groupIdx);
     if (entry === undefined || entry.state === 'destroyed') return refused('UNKNOWN_GROUP', { groupIdx });
     const before = new Set((entry.compared?.gid === gid ? entry.compared.disputed : disputed).map(String));
-    return done({ ...entry, compared: { gid, disputed: disputed.filter((each) => before.has(String(each))) } });
+    return done({
+      ...entry,
+      compared: { gid, disputed: disputed.filter((each) => before.has(String(each))) },
+    });
   },
   drained: (entries, { groupIdx, gid, life, nodeId }) => {
     const entry = entries.get(groupIdx);

@@ -53,7 +53,12 @@ describe('the directory of groups', () => {
       loaded.loadState(groups.encodeState());
       return loaded.get(0).compared.disputed.map(([, slot]) => slot);
     };
-    expect([disputedAfter(5, 2, 4), disputedAfter(5, 4), disputedAfter(5, 2, 4), disputedAfter(6, 2)]).toEqual([[2, 4], [4], [4], [2]]);
+    expect([
+      disputedAfter(5, 2, 4),
+      disputedAfter(5, 4),
+      disputedAfter(5, 2, 4),
+      disputedAfter(6, 2),
+    ]).toEqual([[2, 4], [4], [4], [2]]);
     expect(() => run({ op: 'compared', groupIdx: 0, gid: 5, disputed: [2] })).toThrow('a list of slots');
   });
 

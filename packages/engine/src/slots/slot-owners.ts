@@ -71,7 +71,10 @@ export const slotConflicts = (tables: ReadonlyMap<number, SlotTable>): SlotConfl
   });
 
 /** The slots that this group must not serve, since another group owns them, too. */
-export const disputesOf = (conflicts: readonly SlotConflict[], groupIdx: number): [smId: number, slot: number][] =>
+export const disputesOf = (
+  conflicts: readonly SlotConflict[],
+  groupIdx: number,
+): [smId: number, slot: number][] =>
   conflicts
     .filter(({ owners }) => owners.length > 1 && owners.includes(groupIdx))
     .map(({ smId, slot }) => [smId, slot]);

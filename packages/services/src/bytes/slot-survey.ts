@@ -33,7 +33,9 @@ const rowsOf = (look: Look): SlotRows =>
   new Map(Array.from(look, ([groupIdx, { rows }]) => [groupIdx, new Map(rows)]));
 
 const hasChanged = (slot: number, before: SlotRows, after: SlotRows): boolean =>
-  [...after].some(([groupIdx, rows]) => before.get(groupIdx)?.get(slot)?.revision !== rows.get(slot)?.revision);
+  [...after].some(
+    ([groupIdx, rows]) => before.get(groupIdx)?.get(slot)?.revision !== rows.get(slot)?.revision,
+  );
 
 /** The groups are asked at different moments. So a conflict counts only if no row of its slot has changed between two looks. */
 const conflictsOf = (smId: number, before: SlotRows, after: SlotRows): SlotConflict[] =>
@@ -100,7 +102,7 @@ export class SlotSurvey {
     const look = async (): Promise<SlotRows> => rowsOf(await this.#look(smId, options, 1));
     const open = new Set(Array(this.#moves.groupsOf(smId) * SLOTS_PER_GROUP).keys());
     const found: SlotConflict[] = [];
-    for (let before = await look(); open.size > 0; ) {
+    for (let before = await look(); open.size > 0;) {
       const after = await look();
       found.push(...conflictsOf(smId, before, after).filter(({ slot }) => open.has(slot)));
       for (const slot of open) if (!hasChanged(slot, before, after)) open.delete(slot);
@@ -123,7 +125,9 @@ export class SlotSurvey {
       if (answer !== undefined && answer.rows.length > 0) await directory.keep(groupIdx, options);
     };
     await Promise.all(
-      directory.show().flatMap(({ groupIdx, state }) => (state === 'live' && !marked.has(groupIdx) ? mark(groupIdx) : [])),
+      directory
+        .show()
+        .flatMap(({ groupIdx, state }) => (state === 'live' && !marked.has(groupIdx) ? mark(groupIdx) : [])),
     );
   }
 
@@ -239,9 +243,9 @@ export class SlotSurvey {
     return persist(clock, options, 'not all groups have answered', async (left) => {
       // This node's copy of the directory may lag.
       await groups.at(0)?.read(left());
-      const groupIdxs = [...new Set([...Array(firstCount ?? staticGroups).keys(), ...this.#marked()])].toSorted(
-        (a, b) => a - b,
-      );
+      const groupIdxs = [
+        ...new Set([...Array(firstCount ?? staticGroups).keys(), ...this.#marked()]),
+      ].toSorted((a, b) => a - b);
       return new Map((await Promise.all(groupIdxs.map((groupIdx) => ask(groupIdx, left)))).flat());
     });
   }

@@ -51,6 +51,7 @@ interface DumpParts {
   readonly held: Held;
   readonly machines: SMFac | undefined;
   readonly stalledAt: number | undefined;
+  readonly isOfFolder: boolean;
 }
 
 interface VerifyFlags {
@@ -104,7 +105,12 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
     try {
       await dumpEntries(
         log,
-        { held, machines: made?.machines, stalledAt: source?.stalledAt?.(group) },
+        {
+          held,
+          machines: made?.machines,
+          stalledAt: source?.stalledAt?.(group),
+          isOfFolder: source?.kind === 'folder',
+        },
         flags,
         io,
       );
@@ -138,7 +144,7 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
 
 const dumpEntries = async (
   log: GroupLog,
-  { held, machines, stalledAt }: DumpParts,
+  { held, machines, stalledAt, isOfFolder }: DumpParts,
   flags: DumpFlags,
   io: CliIo,
 ): Promise<void> => {
@@ -148,17 +154,24 @@ const dumpEntries = async (
   const line = lineWith(Math.max('instance'.length, String(chosenUpTo).length + 4));
   let count = 0;
   let firstMs: number | undefined;
+  const provenUpTo = Math.max(0, ...log.checkpoints.map(({ manifest }) => manifest.instanceId));
+  let unproven: number | undefined;
   for await (const entry of entriesOf(log, from, to, stalledAt)) {
     firstMs ??= entry.nowMs;
     if (entry.nowMs < since) continue;
     if (entry.nowMs > until) break;
     if ((await io.drained?.()) === false) return;
     if (count++ === 0 && !json) io.out(line(['instance', 'time', 'origin', 'machine', 'status', 'command']));
+    if (entry.status === 'executed' && entry.instanceId > provenUpTo) unproven ??= entry.instanceId;
     const { proposal } = entry;
     const command =
       proposal && (await decodeValue(proposal.smId, proposal.payload, machines?.get(proposal.smId)));
     io.out(json ? `${faithfulJson(recordOf(entry, command))}\n` : rowsOf(entry, command).map(line).join(''));
   }
+  if (isOfFolder && !json && unproven !== undefined)
+    io.err(
+      `From instance ${unproven} on, "executed" may also mean that the node had stalled before it got there. A data folder does not record that.\n`,
+    );
   const isLate = flags.since !== undefined && from === minChosen && minChosen > 1 && since < (firstMs ?? 0);
   const begin = isLate ? `, and begins at ${timeText(firstMs!)}` : '';
   if (count === 0 || Math.max(from, 1) < minChosen || isLate)
