@@ -18,8 +18,10 @@ import { expectDatedMap, startMap } from './map-archive.ts';
 import { expectPrices } from './prices-archive.ts';
 import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
 import { expectSafes } from './safes-checks.ts';
+import { expectTally } from './tally-archive.ts';
 import { expectBackupRefuted, expectDamageNamed, expectRecovered, expectWholeTexts } from './texts-checks.ts';
 import { expectFork, expectWallets } from './wallets-checks.ts';
+import { expectEditNoticed, expectMarks, expectWords } from './words-archive.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
 const archives = readdirSync(DATA, { recursive: true, encoding: 'utf8' }).filter((path) =>
@@ -42,7 +44,7 @@ const adopt = async (folder, { killed }) => {
 };
 
 /** Returns the options of the restored node. */
-const restore = async (backup) => {
+const restore = async (backup, ...flags) => {
   const out = mkdtempSync(join(scratch, 'restored-'));
   const options = alone(join(out, 'node-1'));
   await gaios(
@@ -56,6 +58,7 @@ const restore = async (backup) => {
     `1=${options.nodes[0].address}`,
     '--out',
     out,
+    ...flags,
   );
   return options;
 };
@@ -286,6 +289,22 @@ const expectByKind = {
   async heirs(project, written) {
     await adopt(join(project, 'node'), written);
     await expectHeirs(project, written);
+  },
+
+  async words(folder, written) {
+    if (written.isBackup) return expectWords(await restore(folder), written);
+    await adopt(folder, written);
+    if (!written.checkpoints) {
+      await expectMarks(folder);
+      await expectEditNoticed(folder, written);
+      // Without these, every entry is executed again.
+      for (const name of ['checkpoints', 'machines']) rmSync(join(folder, name), { recursive: true });
+    }
+    await expectWords(alone(folder), written);
+  },
+
+  async tally(to, written) {
+    await expectTally(to, written, restore);
   },
 
   async kv(folder, written) {

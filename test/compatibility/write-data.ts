@@ -30,8 +30,10 @@ import { writePrices, writePricesBackup } from './prices-archive.ts';
 import { buildRelease } from './release.ts';
 import { writeSafes, writeSafesBackup } from './safes-archive.ts';
 import { writeTags, writeTagsLogArchive } from './tags-archive.ts';
+import { writeTally } from './tally-archive.ts';
 import { writeShortWrites, writeWholeTexts } from './texts-archive.ts';
 import { writeFork, writeWallets, writeWalletsBackup } from './wallets-archive.ts';
+import { writeWords, writeWordsBackup, writeWordsCopy } from './words-archive.ts';
 
 const commit = process.argv[2] ?? '';
 if (!/^[\da-f]{7,40}$/.test(commit))
@@ -298,6 +300,11 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'prices-checkpoints': (folder) => writePrices(checkout, folder, true),
   'prices-backup': (folder) => writePricesBackup(checkout, folder),
   heirs: (folder) => writeHeirs(checkout, folder),
+  'words-log': (folder) => writeWords(checkout, folder, false),
+  'words-checkpoints': (folder) => writeWords(checkout, folder, true),
+  'words-backup': (folder) => writeWordsBackup(checkout, folder),
+  'words-copy': (folder) => writeWordsCopy(checkout, folder),
+  'tally-log-archive': (folder) => writeTally(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 for (const path of names.flatMap((name) => ['gz', 'xz'].map((end) => join(target, `${name}.tar.${end}`))))
