@@ -10,6 +10,7 @@ import { afterAll, expect } from '@jest/globals';
 import { root } from '../install/project.ts';
 import { needs } from '../support/needs.ts';
 import { freePorts } from '../support/ports.ts';
+import { SECRET } from './ledgers-service.ts';
 import { buildRelease, COMMITS } from './release.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-rollouts-'));
@@ -30,6 +31,8 @@ needs('git')(
       const options = {
         discover: addresses.slice(0, Math.max(3, length + 1)),
         address: addresses[length % 4],
+        // Without it, an empty node does not trust the peers of 0.11.0, which prove nothing.
+        secret: SECRET,
         dataDir: join(folder, `${length}`),
       };
       const child = fork(join(root, 'test/compatibility/replica.mjs'), [checkout, JSON.stringify(options)], {
