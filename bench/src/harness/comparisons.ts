@@ -85,10 +85,12 @@ type Aim = readonly [row: string, of: Figure, bound: number];
  * it.
  */
 const aims: Readonly<Record<string, readonly Aim[]>> = {
-  PostgreSQL: ['order', 'list'].flatMap((work): Aim[] => [
-    [`shop/${work}/c50`, 'rate', 1.1],
-    [`shop/${work}/c1`, 'rate', 0.6],
-  ]),
+  PostgreSQL: [
+    ['shop/order/c50', 'rate', 2.5],
+    ['shop/order/c1', 'rate', 0.8],
+    ['shop/list/c50', 'rate', 2],
+    ['shop/list/c1', 'rate', 1],
+  ],
   'PostgreSQL, procedure': ['memory', 'sqlite', 'prepared'].flatMap((store) =>
     ['hot', 'even', 'shared', 'one'].map((work): Aim => [
       `bank/${work}/${store}`,
@@ -106,8 +108,9 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
     ['kv/g16/get/c100', 'rate', 0.7],
   ],
   phxpaxos: [
-    ['cluster/g1/c1', 'rate', 0.8],
-    ['cluster/g1/c100', 'rate', 2],
+    ['cluster/g1/c1', 'rate', 2],
+    ['cluster/g1/c1', 'p99', 1],
+    ['cluster/g1/c100', 'rate', 3],
     ['cluster/g1/c1000', 'rate', 3],
     ['cluster/g20/c100/near', 'rate', 2.5],
     ['cluster/g100/c100/near', 'rate', 4],
