@@ -10,7 +10,7 @@ afterEach(() => live.close());
 const start = async (options: object): Promise<void> => {
   live = await LiveNodes.start({ ids: [1], groupCount: 1, options: () => options });
 };
-const saved = (content: string | Buffer): string => {
+const saved = (content: string | Uint8Array): string => {
   writeFileSync(join(live.directory, 'file'), content);
   return join(live.directory, 'file');
 };
@@ -44,6 +44,14 @@ test.each([`${SECRET}\n`, `\uFEFF${SECRET}\r\n`, `${SECRET} Ã¤\n`, `${SECRET} â‚
     expect(twoLines).toMatchObject({ code: 2, err: expect.stringContaining('one line of text') });
   },
 );
+
+test('a node with a token refuses the command with the flag to check', async () => {
+  await start({ secret: SECRET, adminToken: 'the token of the monitoring' });
+  const refusalOf = async (...flags: string[]) => (await live.run(['status', ...flags], { env: { GAIOS_SECRET_FILE: '' } })).err;
+  expect(await refusalOf()).toContain('needs its admin token (--token-file), or the secret');
+  expect(await refusalOf('--token-file', saved(SECRET))).toContain('has a different admin token');
+  expect(await refusalOf('--secret-file', saved(`x${SECRET}`))).toContain('Check --secret-file');
+});
 
 test('a token file with invalid bytes is refused by its name', async () => {
   await start({});
