@@ -1,4 +1,4 @@
-/** The fixed bounds of the client port. docs/clients.md lists them; those of a frame are in `@gaios/proto/client`. */
+/** The fixed bounds of the client port. docs/reference/limits.md lists them; those of a frame are in `@gaios/proto/client`. */
 
 const MiB = 1024 * 1024;
 
