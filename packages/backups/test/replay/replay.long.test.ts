@@ -146,7 +146,7 @@ describe('a machine in memory', () => {
 
   test.each([
     [['--until', 'state.('], 2, /must be a JavaScript expression/],
-    [['--until', 'state.nothing.size'], 1, /state\.nothing\.size throws at instance 0: TypeError/],
+    [['--until', 'state.nothing.size'], 1, /state\.nothing\.size throws at instance \d+: TypeError/],
     [['--to', 99_999], 1, /chosen up to instance \d+/],
     [['--machine', 'Queue'], 2, /with --machine: 1 \(Ledger\)/],
     [['--view', 'size'], 1, /only a typed machine has views/],

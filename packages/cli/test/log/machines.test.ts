@@ -99,6 +99,10 @@ test('a condition may name a table that the log creates later, but not one that 
   const search = (table) =>
     logJson('replay', moduleOf('scripts'), data, '--until', `sql("SELECT x FROM ${table}").length`);
   expect((await search('late')).json).toMatchObject({ holds: true, instanceId: instances[2] });
+  for (const condition of ['state.late.length', 'state.late[0].x === 1']) {
+    const { json } = await logJson('replay', moduleOf('scripts'), data, '--until', condition);
+    expect(json).toMatchObject({ holds: true, instanceId: instances[2] });
+  }
   expect(
     await gaios(['log', 'replay', moduleOf('scripts'), data, '--until', 'sql("SELECT x FROM laet")']),
   ).toMatchObject({
