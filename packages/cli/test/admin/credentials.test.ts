@@ -47,7 +47,8 @@ test.each([`${SECRET}\n`, `\uFEFF${SECRET}\r\n`, `${SECRET} Ã¤\n`, `${SECRET} â‚
 
 test('a node with a token refuses the command with the flag to check', async () => {
   await start({ secret: SECRET, adminToken: 'the token of the monitoring' });
-  const refusalOf = async (...flags: string[]) => (await live.run(['status', ...flags], { env: { GAIOS_SECRET_FILE: '' } })).err;
+  const refusalOf = async (...flags: string[]) =>
+    (await live.run(['status', ...flags], { env: { GAIOS_SECRET_FILE: '' } })).err;
   expect(await refusalOf()).toContain('needs its admin token (--token-file), or the secret');
   expect(await refusalOf('--token-file', saved(SECRET))).toContain('has a different admin token');
   expect(await refusalOf('--secret-file', saved(`x${SECRET}`))).toContain('Check --secret-file');
