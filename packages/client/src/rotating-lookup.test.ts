@@ -54,3 +54,13 @@ test('a name that has moved is not dialled at its former address while the name 
   setTimeout(() => asked[1](null, found('127.0.0.2')), 1_100);
   expect([await first, await dial()]).toEqual(['127.0.0.1', '127.0.0.2']);
 });
+
+test('a `dns.lookup` that a library has replaced may answer at once', async () => {
+  jest
+    .spyOn(dns, 'lookup')
+    .mockImplementation((_, ...given) => (given.at(-1) as Callback)(null, found('127.0.0.1', '127.0.0.2')));
+  const lookup = rotatingLookup(nodePorts(undefined).clock);
+  const dial = (): Promise<unknown> =>
+    new Promise((resolve) => lookup('gaios.test', {}, (_, address) => resolve(address)));
+  expect([await dial(), await dial()]).toEqual(['127.0.0.1', '127.0.0.2']);
+});

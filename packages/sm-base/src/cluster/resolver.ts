@@ -26,7 +26,6 @@ export interface LookupRequest {
   readonly isKnown: boolean;
   /** From this call on, dials wait for the lookup however long it takes. */
   readonly insist: () => void;
-  /** Must not be called before `lookUp` has returned. */
   readonly done: (error: Error | null, addresses: readonly HostAddress[]) => void;
 }
 
@@ -97,17 +96,19 @@ export class Resolver {
     const isKnown = host.lastGood.length > 0;
     const lateAtMs = isKnown ? clock.monotonicMs() + this.#waitMs : Infinity;
     const lookup = { lateAtMs, waiters: new Set<Waiter>() };
-    lookUp({
-      name,
-      isKnown,
-      insist: () => void (lookup.lateAtMs = Infinity),
-      done: (error, addresses) => {
-        host.lookup = undefined;
-        if (!error) host.lastGood = addresses;
-        for (const waiter of lookup.waiters)
-          waiter({ addresses: inTurn(host), ...(error && { problem: error }) });
-      },
-    });
+    let hasReturned = false;
+    const done: LookupRequest['done'] = (error, addresses) => {
+      // A library or a test may have replaced `dns.lookup` with a function that answers at once, before anybody waits.
+      if (!hasReturned) {
+        clock.setTimer(0, () => done(error, addresses));
+        return;
+      }
+      host.lookup = undefined;
+      if (!error) host.lastGood = addresses;
+      for (const waiter of lookup.waiters) waiter({ addresses: inTurn(host), ...(error && { problem: error }) });
+    };
+    lookUp({ name, isKnown, insist: () => void (lookup.lateAtMs = Infinity), done });
+    hasReturned = true;
     return (host.lookup = lookup);
   }
 }
