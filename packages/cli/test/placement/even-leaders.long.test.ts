@@ -68,8 +68,27 @@ test('the leaders become even without a command when voters have changed', async
   // Node 1 leads groups 0 and 3, and so on. It keeps its vote in both.
   for (const group of [3, 4, 5]) {
     const voters = [group - 2, 4, 5, 6];
-    await world.complete(world.admin(group - 2).post('/placement/members', { group, voters, learners: [] }, options));
+    await world.complete(
+      world.admin(group - 2).post('/placement/members', { group, voters, learners: [] }, options),
+    );
   }
   await cluster.advance(30_000);
   expect(await shares()).toBe('1 1 1 1 1 1');
+}, 120_000);
+
+test('a node that returns gets groups back although new groups are created all the time', async () => {
+  await spread(5, 20);
+  const { cluster } = world;
+  let groupIdx = 20;
+  const createFor = async (ms: number): Promise<void> => {
+    for (let left = ms; left > 0; left -= 4_000) {
+      await world.complete(cluster.node(1).createGroup({ groupIdx, kind: '', members: [1, 3, 4] }));
+      await world.complete(cluster.node(1).destroyGroup(groupIdx++));
+      await cluster.advance(4_000);
+    }
+  };
+  await cluster.stop(2);
+  await cluster.restart(2);
+  await createFor(100_000);
+  expect(await shares()).toBe('4 4 4 4 4');
 }, 120_000);

@@ -55,7 +55,7 @@ const setUp = (nodeId: number, count = 1, priority = 10) => {
     },
     { lead: (to, message) => sent.push({ atMs: Math.round(clock.monotonicMs() - beganMs), to, message }) },
     (groupIdx) => groups[groupIdx],
-    { of: () => 0, mayBeStale: false },
+    { of: () => 0, mayBeStale: () => false },
   );
   balancer.start();
   for (const peer of [1, 2, 3]) if (peer !== nodeId) balancer.peerUp(peer);

@@ -229,7 +229,8 @@ export class Balancer {
     const { groupIdx } = group;
     if (!group.leads) return;
     // The other node asks again.
-    if (this.#preferred.mayBeStale && priority === this.#node.options.masterPriority(groupIdx)) return;
+    if (this.#preferred.mayBeStale(groupIdx) && priority === this.#node.options.masterPriority(groupIdx))
+      return;
     if (
       !this.#node.options.balanceMasters(groupIdx) ||
       this.#kept.has(groupIdx) ||

@@ -1,18 +1,21 @@
 /**
  * Keeps the result of `preferredLeaders` for the groups in the directory. All nodes have the same directory, so they agree
- * without messages. The result is computed again once the directory has been steady for `balanceAfterMs`, so that leaders
- * do not follow each step of a rebalancing.
+ * without messages. The result is computed again `balanceAfterMs` after a change. While the directory keeps changing, a
+ * choice counts only once it has held for a long time. So leaders do not follow each step of a rebalancing, and a node that
+ * returns still gets its share of a cluster that creates groups all day.
  */
 
 import { preferredLeaders } from '@gaios/sm-base/internal';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 
+/** While the directory keeps changing, a choice must hold for this many times `balanceAfterMs`. */
+const HOLD_FACTOR = 12;
+
 export interface ListedGroups {
   /** This node's replica of group 0, which holds the directory. */
   group0():
-    | { readonly clusterVersion: number; readonly executor: { readonly isStalled: boolean } }
-    | undefined;
+    { readonly clusterVersion: number; readonly executor: { readonly isStalled: boolean } } | undefined;
   /** Empty if the cluster has no directory. */
   list(): readonly Pick<GroupInfo, 'groupIdx' | 'state' | 'members'>[];
 }
@@ -21,8 +24,12 @@ export class PreferredLeaders {
   readonly #node: Pick<NodeContext, 'clock' | 'options'>;
   readonly #groups: ListedGroups;
   #leaders: ReadonlyMap<number, number> | undefined;
-  /** When the directory last changed. Infinity: not since the last computation. */
-  #changedMs = Infinity;
+  /** For each group of the result, when it got its preferred leader. */
+  readonly #chosenMs = new Map<number, number>();
+  /** When the directory last changed. */
+  #changedMs = -Infinity;
+  /** When the directory first changed after the last computation. Infinity: it has not. */
+  #outdatedMs = Infinity;
 
   constructor(node: Pick<NodeContext, 'clock' | 'options'>, groups: ListedGroups) {
     this.#node = node;
@@ -34,14 +41,19 @@ export class PreferredLeaders {
     return this.#leaders?.get(groupIdx) ?? 0;
   }
 
-  /** Whether other nodes may have a newer result. */
-  get mayBeStale(): boolean {
-    if (this.#leaders === undefined || this.#leaders.size === 0) return false;
-    return this.#changedMs < Infinity || this.#groups.group0()?.executor.isStalled === true;
+  /** Whether other nodes may prefer another leader for the group. */
+  mayBeStale(groupIdx: number): boolean {
+    if (!this.#chosenMs.has(groupIdx)) return false;
+    if (this.#groups.group0()?.executor.isStalled === true) return true;
+    const nowMs = this.#node.clock.monotonicMs();
+    const { balanceAfterMs } = this.#node.options.tuning;
+    const isSteady = this.#outdatedMs === Infinity && nowMs >= this.#changedMs + balanceAfterMs;
+    return !isSteady && nowMs < this.#chosenMs.get(groupIdx)! + HOLD_FACTOR * balanceAfterMs;
   }
 
   directoryChanged(): void {
     this.#changedMs = this.#node.clock.monotonicMs();
+    this.#outdatedMs = Math.min(this.#outdatedMs, this.#changedMs);
   }
 
   /** Call regularly. Returns the groups whose preferred leader has changed. */
@@ -49,14 +61,19 @@ export class PreferredLeaders {
     const before = this.#leaders;
     // A node that has just started must not judge by the groups' own orders while the others do not.
     const waitMs = before === undefined ? 0 : this.#node.options.tuning.balanceAfterMs;
-    if (nowMs < this.#changedMs + waitMs) return [];
+    if (nowMs < this.#outdatedMs + waitMs) return [];
     // Nodes of 0.11.0 know only the groups' own orders, and would take groups back.
     if ((this.#groups.group0()?.clusterVersion ?? 1) === 1) return [];
-    this.#changedMs = Infinity;
+    this.#outdatedMs = Infinity;
     const after = this.#compute();
     this.#leaders = after;
     const groupIdxs = new Set([...(before?.keys() ?? []), ...after.keys()]);
-    return [...groupIdxs].filter((groupIdx) => before?.get(groupIdx) !== after.get(groupIdx));
+    const changed = [...groupIdxs].filter((groupIdx) => before?.get(groupIdx) !== after.get(groupIdx));
+    for (const groupIdx of changed) {
+      if (after.has(groupIdx)) this.#chosenMs.set(groupIdx, nowMs);
+      else this.#chosenMs.delete(groupIdx);
+    }
+    return changed;
   }
 
   #compute(): Map<number, number> {

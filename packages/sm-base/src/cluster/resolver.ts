@@ -105,7 +105,8 @@ export class Resolver {
       }
       host.lookup = undefined;
       if (!error) host.lastGood = addresses;
-      for (const waiter of lookup.waiters) waiter({ addresses: inTurn(host), ...(error && { problem: error }) });
+      for (const waiter of lookup.waiters)
+        waiter({ addresses: inTurn(host), ...(error && { problem: error }) });
     };
     lookUp({ name, isKnown, insist: () => void (lookup.lateAtMs = Infinity), done });
     hasReturned = true;
