@@ -26,6 +26,7 @@ import {
   VERSIONS_SM_ID,
   withoutSteps,
   type SlotConflict,
+  type SlotTable,
 } from '@gaios/engine/internal';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import type { DestroyedGroup, ListedGroup } from '../backups/contents.ts';
@@ -67,8 +68,8 @@ export const newIncarnations = (given: readonly OldGroup[], options: NewIncarnat
   const { lacking } = options;
   const old = lacking.includes(0) ? [emptyGroup0(), ...given] : given;
   const concluded = new Map(old.map((group) => [group.manifest.groupIdx, concludedIn(group, options)]));
-  const withSlots = old.flatMap((group) => (slotsOf(group).size > 0 ? group.manifest.groupIdx : []));
-  const directory = newDirectory(directoryOf(old[0]!), concluded, withSlots, options);
+  const tables = new Map(old.map((group) => [group.manifest.groupIdx, slotsOf(group)]));
+  const directory = newDirectory(directoryOf(old[0]!), concluded, tables, options);
   return old.map(({ manifest, state }) => {
     const { groupIdx, instanceId, checksum } = manifest;
     const own = concluded.get(groupIdx)!;
@@ -152,10 +153,11 @@ const encoded = (entries: DirectoryState['entries']): Uint8Array =>
 const newDirectory = (
   entries: DirectoryState['entries'],
   concluded: ReadonlyMap<number, ConcludedConfiguration>,
-  withSlots: readonly number[],
+  tables: ReadonlyMap<number, SlotTable>,
   { members, drawGid, listed, lacking, destroyed = [], conflicts = [] }: NewIncarnationOptions,
 ): Uint8Array => {
   const kinds = new Map(listed.map(({ groupIdx, kind }) => [groupIdx, kind]));
+  const withSlots = [...tables].flatMap(([groupIdx, table]) => (table.size > 0 ? groupIdx : []));
   const wereCreated =
     [...concluded.values()].some(({ configuration }) => (configuration.life ?? 0) > 0) ||
     lacking.some((groupIdx) => (kinds.get(groupIdx) ?? '') !== '');
@@ -188,7 +190,7 @@ const newDirectory = (
     if (groupIdx !== 0 && (withSlots.includes(groupIdx) || entries.get(groupIdx)?.hasSlots === true))
       renewed.set(groupIdx, { ...entry, hasSlots: true });
   for (const [groupIdx, { compared: _old, ...entry }] of renewed) {
-    const disputed = disputesOf(conflicts, groupIdx);
+    const disputed = disputesOf(conflicts, groupIdx, tables.get(groupIdx));
     renewed.set(groupIdx, {
       ...entry,
       ...(disputed.length > 0 && { compared: { gid: entry.gid, disputed } }),

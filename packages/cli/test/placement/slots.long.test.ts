@@ -11,6 +11,7 @@ import { keysIn, Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { advised } from '../../../../test/advice/list.ts';
+import { DirectoryCalls } from '../../../engine/src/directory/calls.ts';
 import { Node } from '../../../node/src/index.ts';
 
 jest.setTimeout(240_000);
@@ -35,6 +36,7 @@ const running = new Set<Node>();
 const stop = (node: Node) => (running.delete(node), node.close());
 afterEach(async () => {
   onImport = undefined;
+  jest.restoreAllMocks();
   for (const node of running) await stop(node);
 });
 
@@ -243,6 +245,13 @@ const refusesOnlyItsSlot = async (node: Node, slot: number) => {
     node.stateMachine(SHARDS, { key }).read(key),
   ]);
   expect(calls).toMatchObject(calls.map(() => ({ reason: { code: 'SLOT_CONFLICT' } })));
+  const response = await fetch(`${node.clientUrl.replace('ws', 'http')}/machines/1/read?slot=${slot}`, {
+    headers: { authorization: `Bearer ${TOKEN}` },
+  });
+  expect([response.status, await response.json()]).toMatchObject([
+    503,
+    { error: { code: 'SLOT_CONFLICT', outcome: 'not-executed', retryable: true } },
+  ]);
   expect(await node.stateMachine(SHARDS, { key: other }).propose(valueOf(other, 1))).toBeGreaterThan(0);
 };
 
@@ -343,4 +352,38 @@ test('groups from different moments: the commands and the status name the slot, 
   const thawed = await restoreAt(before[0], after[1], pages[4]);
   expect(thawed.err).not.toContain('slot');
   expect(await (await start(thawed.options)).settled()).toEqual([KEYS.length, 0, 0]);
+});
+
+test('a copy of a slot with two owners is not served either, and an interrupted `assign` leaves no refusal', async () => {
+  const { node, handle, settled, to } = await startArchived();
+  const instances = () => node.status().groups.map(({ executedUpTo }) => executedUpTo);
+  const pages: number[][] = [];
+  onImport = () => void pages.push(instances());
+  await node.moveSlot(SHARDS, 0, 2, { pauseMs: 60_000 });
+  await node.moveSlot(SHARDS, 0, 1);
+  await handle(KEY).propose(valueOf(KEY, 2));
+  await settled();
+  const at = pages[KEYS.length - 2].with(1, instances()[1]);
+  await untilArchived(node);
+  await stop(node);
+
+  // Group 1 has the slot, and group 0 is still giving it to group 2.
+  const flags = at.flatMap((each, groupIdx) => ['--until-instance', `${groupIdx}=${each}`]);
+  const restored = await start((await restore(to, '--module', moduleOf('shards'), ...flags)).options);
+  expect(await restored.settled()).toEqual([0, KEYS.length, KEYS.length]);
+  const stale = restored.node.read(2, SHARDS, KEY, { place: { slot: 0, epoch: 1 } });
+  await expect(stale).rejects.toMatchObject({ code: 'SLOT_CONFLICT' });
+
+  const compared = jest
+    .spyOn(DirectoryCalls.prototype, 'compared')
+    .mockRejectedValue(new Error('interrupted'));
+  expect(await restored.admin('slots', 'assign', 0, '--to', 1, '--delete-others')).toMatchObject({ code: 1 });
+  compared.mockRestore();
+  const read = () =>
+    restored
+      .handle(KEY)
+      .read(KEY)
+      .catch(({ code }) => code);
+  for (let left = 300; left > 0 && (await read()) === 'SLOT_CONFLICT'; left--) await sleep(100);
+  expect(await read()).toEqual([1, 2]);
 });

@@ -70,13 +70,18 @@ export const slotConflicts = (tables: ReadonlyMap<number, SlotTable>): SlotConfl
       });
   });
 
-/** The slots that this group must not serve, since another group owns them, too. */
+/** The slots that this group must not serve, since they have several owners. A copy that is under way may make it one of them. */
 export const disputesOf = (
   conflicts: readonly SlotConflict[],
   groupIdx: number,
+  table: SlotTable | undefined,
 ): [smId: number, slot: number][] =>
   conflicts
-    .filter(({ owners }) => owners.length > 1 && owners.includes(groupIdx))
+    .filter(({ owners }) => owners.length > 1)
+    .filter(
+      ({ smId, slot, owners }) =>
+        owners.includes(groupIdx) || table?.get(smId)?.get(slot)?.state === 'arriving',
+    )
     .map(({ smId, slot }) => [smId, slot]);
 
 /** One line for all slots of a machine that have the same owners. */

@@ -24,6 +24,7 @@ const PASSING: ReadonlySet<ErrorCode> = new Set([
   'IDEMPOTENCY_KEYS_FULL',
   'NO_SPACE',
   'NOT_DEPLOYED',
+  'SLOT_CONFLICT',
 ] as const);
 
 export const isTransient = (error: unknown): boolean =>

@@ -5,7 +5,7 @@
 
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
-import { CONFLICT_ADVICE, disputesOf, sleep, type ServedGroup } from '@gaios/engine/internal';
+import { CONFLICT_ADVICE, disputesOf, sleep, type ServedGroup, type SlotTable } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
 import { persist } from './slot-moves.ts';
 import type { SlotSurvey } from './slot-survey.ts';
@@ -61,7 +61,7 @@ export class SlotDisputes {
     if (entry !== undefined && found === undefined) return true;
     if (groups.at(0)?.hasReplayed === false) return false;
     if (found === undefined) return true;
-    const detail = `group ${groupIdx} and another group each own slot ${found[1]} of machine ${smId}. ${CONFLICT_ADVICE}`;
+    const detail = `slot ${found[1]} of machine ${smId} has several owners, so group ${groupIdx} does not serve it. ${CONFLICT_ADVICE}`;
     throw new GaiosError('SLOT_CONFLICT', detail, { facts: { groupIdx, smId, slot: found[1] } });
   }
 
@@ -71,7 +71,9 @@ export class SlotDisputes {
     if (directory.entryOf(group.groupIdx)?.compared?.gid === group.gid) return false;
     const first = groups.at(0);
     // No slot moves before an upgrade from 0.11.0 is finished, and such a node could not record a comparison.
-    return this.#smIds().length > 0 && (first?.hasReplayed === false || (first?.clusterVersion ?? 1) > 1);
+    // On a new node, either group may be the first to catch up.
+    const isUpgraded = Math.max(group.clusterVersion, first?.clusterVersion ?? 1) > 1;
+    return (isUpgraded || first?.hasReplayed === false) && this.#smIds().length > 0;
   }
 
   async #compareAll(): Promise<void> {
@@ -91,12 +93,14 @@ export class SlotDisputes {
   /** One comparison serves all groups that have a quorum, since it asks every group. */
   async #compare(due: readonly ServedGroup[]): Promise<void> {
     const options = { timeoutMs: STEP_MS };
-    const confirm = async (group: ServedGroup): Promise<{ groupIdx: number; gid: number }> => {
+    const confirm = async (
+      group: ServedGroup,
+    ): Promise<{ groupIdx: number; gid: number; table: SlotTable }> => {
       const { groupIdx, gid } = group;
       const refusal = group.refusal(false);
       if (refusal !== undefined) throw refusal;
       await group.read(options);
-      return { groupIdx, gid };
+      return { groupIdx, gid, table: group.executor.slots };
     };
     const live = (await Promise.allSettled(due.map(confirm))).flatMap((each) =>
       each.status === 'fulfilled' ? each.value : [],
@@ -105,9 +109,9 @@ export class SlotDisputes {
     const conflicts = await Promise.all(this.#smIds().map((smId) => this.#survey.lastingConflicts(smId)));
     await this.#context.groups.at(0)?.requireClusterVersion('comparing slots', options);
     await Promise.all(
-      live.map((each) =>
+      live.map(({ groupIdx, gid, table }) =>
         this.#context.directory.compared(
-          { ...each, disputed: disputesOf(conflicts.flat(), each.groupIdx) },
+          { groupIdx, gid, disputed: disputesOf(conflicts.flat(), groupIdx, table) },
           options,
         ),
       ),

@@ -11,6 +11,7 @@ import {
   ownersOf,
   sleep,
   slotConflicts,
+  timeLeft,
 } from '@gaios/engine/internal';
 import type { SlotConflict, SlotRow, SlotRows, TimeLeft } from '@gaios/engine/internal';
 import type { SlotReport } from '../api/slot-types.ts';
@@ -26,6 +27,15 @@ const COMPARE_MS = 10_000;
 const AGAIN_MS = 2_000;
 /** How long a group may take to answer, if the directory knows of no move of it. */
 const UNMARKED_MS = 3_000;
+
+type Dispute = readonly [smId: number, slot: number];
+
+/** What the directory lists for one group. */
+interface Disputes {
+  readonly groupIdx: number;
+  readonly gid: number;
+  readonly disputed: readonly Dispute[];
+}
 
 type Look = ReadonlyMap<number, NodeAnswer<'slotRows'> & { readonly atMs: number }>;
 
@@ -139,7 +149,10 @@ export class SlotSurvey {
     await persist(this.#context.clock, options, `slot ${slot} was not assigned in time`, async (left) => {
       const [before, rows] = [rowsOf(await this.#look(smId, left())), rowsOf(await this.#look(smId, left()))];
       const { owners, isSound } = ownersOf(rows, slot, firstGroup);
-      if (isSound && owners[0] === to.groupIdx) return this.#endDisputes(to, left).then(() => true);
+      if (isSound && owners[0] === to.groupIdx) {
+        await this.#endDisputes(this.#disputes(), (each) => each[0] === smId && each[1] === slot, left);
+        return true;
+      }
       isTorn ||= conflictsOf(smId, before, rows).some((each) => each.slot === slot);
       if (!isTorn && !isSound) return undefined;
       if (!isTorn) throw invalid(`slot ${slot} has one owner, group ${owners[0]}, so it can only be moved`);
@@ -164,15 +177,42 @@ export class SlotSurvey {
     });
   }
 
-  async #endDisputes({ smId, slot }: SlotAt, left: TimeLeft): Promise<void> {
+  #disputes(): Disputes[] {
+    const { directory } = this.#context;
+    return directory.show().flatMap(({ groupIdx }) => {
+      const { compared } = directory.entryOf(groupIdx) ?? {};
+      return compared === undefined || compared.disputed.length === 0 ? [] : { groupIdx, ...compared };
+    });
+  }
+
+  async #endDisputes(
+    all: readonly Disputes[],
+    isOver: (dispute: Dispute) => boolean,
+    left: TimeLeft,
+  ): Promise<void> {
     const { directory, groups } = this.#context;
-    for (const { groupIdx } of directory.show()) {
-      const { gid = 0, disputed: before = [] } = directory.entryOf(groupIdx)?.compared ?? {};
-      const disputed = before.filter((each) => each[0] !== smId || each[1] !== slot);
-      if (disputed.length === before.length) continue;
+    for (const { groupIdx, gid, disputed } of all) {
+      if (!disputed.some(isOver)) continue;
       await groups.at(0)?.requireClusterVersion('assigning a slot', left());
-      await directory.compared({ groupIdx, gid, disputed }, left());
+      await directory.compared({ groupIdx, gid, disputed: disputed.filter((each) => !isOver(each)) }, left());
     }
+  }
+
+  /** A dispute outlasts its conflict if `assign` is interrupted, or if a repair takes the other owner back. */
+  async #endIdleDisputes(seen: readonly SlotConflict[]): Promise<void> {
+    const [all, smIds] = [this.#disputes(), this.#smIds()];
+    const isIdleIn =
+      (conflicts: readonly SlotConflict[]) =>
+      ([smId, slot]: Dispute): boolean =>
+        smIds.includes(smId) &&
+        !conflicts.some((each) => each.smId === smId && each.slot === slot && each.owners.length > 1);
+    if (!all.some(({ disputed }) => disputed.some(isIdleIn(seen)))) return;
+    const lasting = await Promise.all(smIds.map((smId) => this.lastingConflicts(smId)));
+    await this.#endDisputes(
+      all,
+      isIdleIn(lasting.flat()),
+      timeLeft(this.#context.clock, { timeoutMs: COMPARE_MS }),
+    );
   }
 
   /** A group has changed in the directory, perhaps by a repair. */
@@ -192,14 +232,15 @@ export class SlotSurvey {
     const { clock, groups, telemetry } = this.#context;
     const smIds = this.#smIds();
     this.#isStale = false;
-    if (this.#isClosed || smIds.length === 0 || this.#marked().length === 0) return;
+    if (this.#isClosed || smIds.length === 0 || this.#marked().length + this.#disputes().length === 0) return;
     this.#isComparing = true;
     try {
       const reports = await Promise.all(smIds.map((smId) => this.show(smId, { timeoutMs: COMPARE_MS }, 0)));
-      const lines = conflictLines(reports.flatMap(({ conflicts }) => conflicts));
-      const problems = lines.map((line) => `${line}. ${CONFLICT_ADVICE}`);
+      const conflicts = reports.flatMap((report) => report.conflicts);
+      const problems = conflictLines(conflicts).map((line) => `${line}. ${CONFLICT_ADVICE}`);
       for (const line of problems) if (!this.problems.includes(line)) telemetry.log('error', line, {});
       this.problems = problems;
+      await this.#endIdleDisputes(conflicts);
     } catch {
       // The status reports a group that does not answer.
       this.#isStale = true;
@@ -208,7 +249,7 @@ export class SlotSurvey {
       this.#isComparing = false;
       this.review(groups.at(0)?.leads === true);
     };
-    this.#isStale ||= this.problems.length > 0;
+    this.#isStale ||= this.problems.length > 0 || this.#disputes().length > 0;
     if (this.#isStale && !this.#isClosed) this.#timer = clock.setTimer(AGAIN_MS, again);
     else this.#isComparing = false;
   }
