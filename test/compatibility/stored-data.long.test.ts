@@ -21,7 +21,7 @@ import { expectSafes } from './safes-checks.ts';
 import { expectTally } from './tally-archive.ts';
 import { expectBackupRefuted, expectDamageNamed, expectRecovered, expectWholeTexts } from './texts-checks.ts';
 import { expectFork, expectWallets } from './wallets-checks.ts';
-import { expectEditNoticed, expectMarks, expectWords } from './words-archive.ts';
+import { expectDispute, expectEditNoticed, expectMarks, expectWords } from './words-archive.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
 const archives = readdirSync(DATA, { recursive: true, encoding: 'utf8' }).filter((path) =>
@@ -301,6 +301,11 @@ const expectByKind = {
       for (const name of ['checkpoints', 'machines']) rmSync(join(folder, name), { recursive: true });
     }
     await expectWords(alone(folder), written);
+  },
+
+  async dispute(folder, written) {
+    await adopt(folder, written);
+    await expectDispute(alone(folder));
   },
 
   async tally(to, written) {

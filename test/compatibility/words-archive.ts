@@ -165,25 +165,20 @@ export const writeWordsBackup = async (checkout: string, folder: string) => {
   return { ...backup, isBackup: true };
 };
 
-/** A backup is restored as a copy. The versions of its masters are times: one is in a checkpoint, and one in the log. */
-export const writeWordsCopy = async (checkout: string, dataDir: string) => {
-  const { owners, requests, sales } = await writeWordsBackup(checkout, `${dataDir}-backup`);
+/** Restores one node in a folder beside `dataDir`. Resolves with its options. */
+const restore = async (checkout: string, backup: string, dataDir: string, as: string) => {
   const out = `${dataDir}-restored`;
   const options = alone(join(out, 'node-1'));
   const node = `1=${options.nodes[0].address}`;
   mkdirSync(out);
-  await gaios(
-    checkout,
-    'checkpoint',
-    'import',
-    '--as',
-    'copy',
-    `${dataDir}-backup`,
-    '--node',
-    node,
-    '--out',
-    out,
-  );
+  await gaios(checkout, 'checkpoint', 'import', '--as', as, backup, '--node', node, '--out', out);
+  return options;
+};
+
+/** A backup is restored as a copy. The versions of its masters are times: one is in a checkpoint, and one in the log. */
+export const writeWordsCopy = async (checkout: string, dataDir: string) => {
+  const { owners, requests, sales } = await writeWordsBackup(checkout, `${dataDir}-backup`);
+  const options = await restore(checkout, `${dataDir}-backup`, dataDir, 'copy');
   const first = await start(checkout, { ...options, heldKey: 'moving' });
   await writeRound(first, 'third', requests, sales);
   await first.checkpoint(0);
@@ -196,6 +191,40 @@ export const writeWordsCopy = async (checkout: string, dataDir: string) => {
   await service.kill();
   renameSync(options.dataDir, dataDir);
   return { ...written, checkpoints: true };
+};
+
+/** The slot with two owners is refused, and another is served. */
+export const expectDispute = async (options: object, checkout = thisCheckout): Promise<Service> => {
+  const service = await start(checkout, options);
+  deepEqual(await service.call('list', 'settled'), ['once']);
+  await rejects(service.call('add', 'moved', 'twice'), { code: 'SLOT_CONFLICT' });
+  deepEqual(service.faults, []);
+  return service;
+};
+
+/**
+ * A slot's old group is restored from before its move, and the new one from after it. The import records that dispute in a
+ * checkpoint. After a repair, the node records it again in the log.
+ */
+export const writeWordsDispute = async (checkout: string, dataDir: string) => {
+  const source = await start(checkout, alone(`${dataDir}-source`));
+  for (const key of KEYS) await source.call('add', key, 'once');
+  const { groupIdx } = await source.call('locate', 'moved');
+  await source.checkpoint(groupIdx);
+  await source.call('move', 'moved', 1 - groupIdx);
+  await untilGroups(source, 'the move has ended', ({ movingSlots = [] }) => movingSlots.length === 0);
+  await source.checkpoint(1 - groupIdx);
+  await source.kill();
+  await gaios(checkout, 'checkpoint', 'export', `${dataDir}-source`, '--to', `${dataDir}-backup`);
+
+  const options = await restore(checkout, `${dataDir}-backup`, dataDir, 'production');
+  await (await expectDispute(options, checkout)).close();
+  const plan = await gaios(checkout, 'repair', 'plan', '--restored', options.dataDir);
+  const [, hash] = /--plan-hash (\w+)/.exec(plan.stdout)!;
+  await gaios(checkout, 'repair', 'apply', '--plan-hash', hash, '--as', 'production', options.dataDir);
+  await (await expectDispute(options, checkout)).kill();
+  renameSync(options.dataDir, dataDir);
+  return { kind: 'dispute', killed: true };
 };
 
 /** What a folder says beside its log: the name of its cluster, and that no peer may connect in plain text. */

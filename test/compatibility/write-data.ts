@@ -33,7 +33,7 @@ import { writeTags, writeTagsLogArchive } from './tags-archive.ts';
 import { writeTally } from './tally-archive.ts';
 import { writeShortWrites, writeWholeTexts } from './texts-archive.ts';
 import { writeFork, writeWallets, writeWalletsBackup } from './wallets-archive.ts';
-import { writeWords, writeWordsBackup, writeWordsCopy } from './words-archive.ts';
+import { writeWords, writeWordsBackup, writeWordsCopy, writeWordsDispute } from './words-archive.ts';
 
 const commit = process.argv[2] ?? '';
 if (!/^[\da-f]{7,40}$/.test(commit))
@@ -304,6 +304,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'words-checkpoints': (folder) => writeWords(checkout, folder, true),
   'words-backup': (folder) => writeWordsBackup(checkout, folder),
   'words-copy': (folder) => writeWordsCopy(checkout, folder),
+  'words-dispute': (folder) => writeWordsDispute(checkout, folder),
   'tally-log-archive': (folder) => writeTally(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
