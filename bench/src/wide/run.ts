@@ -20,7 +20,10 @@ import { exitCodeOf, lineOf, worstFirst, type Measured, type WideLine } from './
 const ROUND_MS = 60_000;
 const BUSY_ROUND_MS = 240_000;
 /** About what a row of one round takes. `--minutes` keeps this much for each row that is still to come. */
-const ROW_RESERVE_MS = 3_000;
+const ROW_RESERVE_MS = 4_000;
+/** Without `--rounds`, a run has this long, and a row begins no further round after `ROW_MS`. Long samples vary least. */
+const MINUTES = 19;
+const ROW_MS = 7_000;
 
 const say = (line: string): boolean => process.stderr.write(`${line}\n`);
 
@@ -65,8 +68,9 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
   const { quick, seed } = values;
   const rounds = Math.ceil(positive('rounds', values.rounds, quick ? 1 : 3));
   const roundMs = values.cpu || quick ? BUSY_ROUND_MS : ROUND_MS;
+  const [minutes, rowMs] = values.rounds === undefined ? [MINUTES, ROW_MS] : [Infinity, Infinity];
   const endMs =
-    values.minutes === undefined ? Infinity : Date.now() + 60_000 * positive('minutes', values.minutes, 0);
+    Date.now() + 60_000 * (values.minutes === undefined ? minutes : positive('minutes', values.minutes, 0));
   const peers = peersOf(peerNames, values, process.env);
   const rows = await selected(values.only);
   const machine = describeMachine(values.dir);
@@ -86,7 +90,7 @@ export const runWide = async (args: readonly string[]): Promise<number> => {
   });
   for (const [at, row] of rows.entries()) {
     const startMs = performance.now();
-    const lastRoundMs = endMs - (rows.length - at) * ROW_RESERVE_MS;
+    const lastRoundMs = Math.min(Date.now() + rowMs, endMs - (rows.length - at) * ROW_RESERVE_MS);
     try {
       const measured = await measure({ ...common, ...row, lastRoundMs }, roundMs, values['cpu-prof']);
       const line = lineOf(measured, values.cpu ? 'cpu' : 'elapsed');
