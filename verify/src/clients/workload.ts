@@ -219,6 +219,7 @@ class Workload extends HostWorkload<Task> {
   }
 
   protected isExpected({ code }: CallError, incarnation: Incarnation): boolean {
+    if (code === 'CLOCK_AHEAD') return !this.#wallsAreRight;
     return OF_FAULTS.has(code) || (code === 'CLOSED' && incarnation.isClosing);
   }
 

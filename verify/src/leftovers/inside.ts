@@ -41,6 +41,9 @@ const BYTES_MAX = 256 * 1024;
 
 type Bounds = Readonly<Record<string, number>>;
 
+/** The tables that hold a state on purpose, with the bytes that the product allows for one machine. */
+const BYTE_BOUNDS: Bounds = { 'InitialStates.#kept': 16 * 1024 * 1024 };
+
 /** The tables that keep recent history, with the bounds that the product gives them. */
 const boundsOf = ({ groups }: NodeStatus): Bounds => ({
   'Holdings.#sent': 256,
@@ -98,11 +101,12 @@ const tooManyBytes = (contents: readonly Held[]): Leftover[] => {
     const [table = ''] = place.split('[]');
     if (size !== undefined || table !== place) sums.set(table, (sums.get(table) ?? 0) + bytes);
   }
-  return [...sums].flatMap(([table, bytes]) =>
-    bytes > BYTES_MAX
-      ? { what: `more than ${BYTES_MAX} bytes in the table ${table}`, detail: `${bytes}` }
-      : [],
-  );
+  return [...sums].flatMap(([table, bytes]) => {
+    const bound = BYTE_BOUNDS[table] ?? BYTES_MAX;
+    return bytes > bound
+      ? { what: `more than ${bound} bytes in the table ${table}`, detail: `${bytes}` }
+      : [];
+  });
 };
 
 export const leftInMemory = (node: Node, pending: readonly Timer[]): Leftover[] => {
