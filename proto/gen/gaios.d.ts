@@ -6946,6 +6946,9 @@ export namespace gaios {
             /** GroupReport promotesStalled. */
             promotesStalled: boolean;
 
+            /** GroupReport mayReadmit. */
+            mayReadmit: boolean;
+
             /**
              * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
              * @param message GroupReport message or plain object to encode
@@ -7011,6 +7014,9 @@ export namespace gaios {
 
                 /** GroupReport promotesStalled */
                 promotesStalled?: boolean;
+
+                /** GroupReport mayReadmit */
+                mayReadmit?: boolean;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -17939,6 +17939,7 @@ export const gaios = $root.gaios = (() => {
              * @property {string} [machines] GroupReport machines
              * @property {Array.<number>} [returning] GroupReport returning
              * @property {boolean} [promotesStalled] GroupReport promotesStalled
+             * @property {boolean} [mayReadmit] GroupReport mayReadmit
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -18087,6 +18088,14 @@ export const gaios = $root.gaios = (() => {
             GroupReport.prototype.promotesStalled = false;
 
             /**
+             * GroupReport mayReadmit.
+             * @member {boolean} mayReadmit
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.mayReadmit = false;
+
+            /**
              * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.GroupReport
@@ -18130,6 +18139,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 13, wireType 2 =*/106).uint32s(message.returning);
                 if (message.promotesStalled != null && $Object.hasOwnProperty.call(message, "promotesStalled") && message.promotesStalled !== false)
                     writer.uint32(/* id 14, wireType 0 =*/112).bool(message.promotesStalled);
+                if (message.mayReadmit != null && $Object.hasOwnProperty.call(message, "mayReadmit") && message.mayReadmit !== false)
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.mayReadmit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18318,6 +18329,15 @@ export const gaios = $root.gaios = (() => {
                                 message.promotesStalled = value;
                             else
                                 delete message.promotesStalled;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.mayReadmit = value;
+                            else
+                                delete message.mayReadmit;
                             continue;
                         }
                     }

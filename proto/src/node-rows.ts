@@ -326,6 +326,7 @@ const autopilotSpecs: Specs<AutopilotMessageMap> = {
         promotesStalled: flag,
         machines: sentence,
         returning: nodes,
+        mayReadmit: flag,
       }),
       0,
     ),

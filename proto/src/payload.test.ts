@@ -247,6 +247,7 @@ describe('round trip', () => {
           promotesStalled: true,
           machines: '1@2',
           returning: [3],
+          mayReadmit: true,
         },
       ],
       isEverywhere: true,

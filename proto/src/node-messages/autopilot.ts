@@ -32,6 +32,8 @@ export interface GroupReport {
   readonly returning: readonly number[];
   /** The leader can give a vote to a learner that shares the voters' stall. Only Gaios 0.11.0 reads this. */
   readonly promotesStalled: boolean;
+  /** The leader can readmit a disk even while its group 0 is stalled. Gaios 0.11.0 cannot, and never says so. */
+  readonly mayReadmit: boolean;
 }
 
 /** Asks the leader of a group for a change of its members. */

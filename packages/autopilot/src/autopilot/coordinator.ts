@@ -134,6 +134,7 @@ export class Coordinator {
         isStalled: report?.isStalled ?? false,
         machines: report?.machines ?? '',
         returning: report?.returning ?? [],
+        mayReadmit: report?.mayReadmit ?? false,
         hasOldAddress: groupIdx === 0 ? hasMoved : (report?.hasOldAddress ?? false),
       };
     });

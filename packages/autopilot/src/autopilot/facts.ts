@@ -127,9 +127,9 @@ export class Cluster {
 
   /** Whether the node could become a voter of the group now. */
   canTake(node: NodeFacts, group: GroupFacts): boolean {
-    // The leader binds a former disk again only after a read of group 0, which is impossible while group 0 is stalled there.
-    if (group.returning.includes(node.nodeId) && this.node(group.leader)?.unfit.includes(0) === true)
-      return false;
+    // The leader binds a former disk again only after a read of group 0.
+    const cannotRead = !group.mayReadmit && this.node(group.leader)?.unfit.includes(0) === true;
+    if (cannotRead && group.returning.includes(node.nodeId)) return false;
     return this.canRun(node, group) && !group.voters.includes(node.nodeId);
   }
 

@@ -45,7 +45,7 @@ export class LedGroups {
   }
 
   reports(): GroupReport[] {
-    const { groups, node } = this.#context;
+    const { groups, directory, node } = this.#context;
     const addresses = new Map(groups.at(0)?.members.map(({ nodeId, address }) => [nodeId, address]));
     const hasMoved = ({ nodeId, address }: Member): boolean => {
       const onRecord = addresses.get(nodeId) ?? address;
@@ -67,6 +67,7 @@ export class LedGroups {
         gid: group.gid,
         isStalled: group.awaitsCure,
         promotesStalled: true,
+        mayReadmit: directory.group0.isLearning,
         machines: machinesWithData(group),
         returning: members.flatMap((each) =>
           each.storageId === '' && this.#returningDisks(group, [each]).length > 0 ? each.nodeId : [],
@@ -113,8 +114,8 @@ export class LedGroups {
     if (group === undefined) return;
     const options = { timeoutMs: node.options.tuning.timeoutMs, signal };
     // Only a current group 0 proves that a former disk was not replaced.
-    const mayReadmit = this.#returningDisks(group, target).length > 0 && directory.group0.mayPropose;
-    if (mayReadmit) await directory.group0.barrier(options);
+    const mayReadmit = this.#returningDisks(group, target).length > 0 && directory.group0.isLearning;
+    if (mayReadmit) await directory.group0.logBarrier(options);
     const { version, members, outgoing } = group.membership.current;
     if (outgoing !== undefined || !haveSameIds(idsOf(members, 'voter'), from)) return;
     const limits = { ...options, version, [BY_PROGRESS]: true };

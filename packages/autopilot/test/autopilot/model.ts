@@ -35,6 +35,7 @@ export const groupOf = (groupIdx: number, voters: number[], given: Partial<Group
   isStalled: false,
   machines: '',
   returning: [],
+  mayReadmit: false,
   ...given,
 });
 

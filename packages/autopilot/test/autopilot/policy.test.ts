@@ -47,15 +47,19 @@ test.each([
 });
 
 test.each([
-  [[], [2, 3, 4]],
-  [[0], [2, 3, 5]],
+  [[], false, [2, 3, 4]],
+  [[0], true, [2, 3, 4]],
+  [[0], false, [2, 3, 5]],
 ])(
-  'if the leader cannot run the groups %j, and the disk of node 4 has left before, the voters become %j',
-  (unfit, voters) => {
+  'if the leader cannot run the groups %j and says mayReadmit: %s, and the disk of node 4 has left before, the voters become %j',
+  (unfit, mayReadmit, voters) => {
     const nodes = [1, 2, 3, 4, 5].map((id) =>
       nodeOf(id, { ...(id === 1 && { state: 'lost' }), ...(id === 2 && { unfit }) }),
     );
-    const groups = [groupOf(0, [2, 3, 5]), groupOf(1, [1, 2, 3], { learners: [4], returning: [4] })];
+    const groups = [
+      groupOf(0, [2, 3, 5]),
+      groupOf(1, [1, 2, 3], { learners: [4], returning: [4], mayReadmit }),
+    ];
     const step = plan(factsOf(nodes, groups)).steps.find(({ groupIdx }) => groupIdx === 1);
     expect(idsIn(step, 'voter')).toEqual(voters);
   },

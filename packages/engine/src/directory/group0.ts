@@ -1,16 +1,19 @@
 /** Reads and changes the directory through the log of group 0. */
 
 import { encodeCommand, type DirectoryCommand, type DirectoryResult } from '@gaios/config-sm';
-import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
+import { DIRECTORY_SM_ID, GaiosError, type Clock } from '@gaios/sm-base';
 import type { CallOptions } from '../api/types.ts';
 import type { Group } from '../group/group.ts';
 import type { GroupTable } from '../group/table.ts';
+import { waitUntil } from '../util/sleep.ts';
 
 export class Group0 {
   readonly #table: GroupTable;
+  readonly #clock: Clock;
 
-  constructor(table: GroupTable) {
+  constructor(table: GroupTable, clock: Clock) {
     this.#table = table;
+    this.#clock = clock;
   }
 
   /** Whether this node can propose in group 0: it must be a member with a bound disk. */
@@ -21,6 +24,28 @@ export class Group0 {
   /** Rejects as `Node.readBarrier` does. With `isBound`, also unless this node may propose. */
   async barrier(options: CallOptions, isBound = false): Promise<void> {
     await this.#group(isBound).read(options);
+  }
+
+  /** Whether this node still learns the log of group 0. A stalled replica does. */
+  get isLearning(): boolean {
+    const group = this.#table.at(0);
+    return group !== undefined && !group.isStopped && !group.membership.hasLeft;
+  }
+
+  /**
+   * Resolves when the replica has learned all that was chosen before the call, so that the configuration in its view is
+   * current. It need not have executed that. Rejects as `Node.readBarrier` does, but not for a stall.
+   */
+  async logBarrier(options: CallOptions & { readonly timeoutMs: number }): Promise<void> {
+    const group = this.#table.at(0);
+    if (group === undefined) throw new GaiosError('UNKNOWN_GROUP');
+    const call = { smId: 0, query: undefined, options, isIndexOnly: true };
+    const { instanceId } = await group.reads.start(call);
+    const hasLearned = (): boolean => group.executor.availableUpTo >= instanceId;
+    await waitUntil(this.#clock, () => hasLearned() || options.signal?.aborted === true, options.timeoutMs);
+    if (hasLearned()) return;
+    const code = options.signal?.aborted === true ? 'ABORTED' : 'TIMEOUT';
+    throw new GaiosError(code, undefined, { facts: { groupIdx: 0, instanceId } });
   }
 
   /** Rejects as `Node.propose` does. */

@@ -58,7 +58,7 @@ export class DirectoryManager {
       replayedUpTo: this.#replayTo,
       onGroup: (entry) => this.#heard(entry),
     });
-    const context = { liveness, table, directory, group0: new Group0(table), host, ...node };
+    const context = { liveness, table, directory, group0: new Group0(table, clock), host, ...node };
     this.machine = directory;
     this.group0 = context.group0;
     this.#context = context;

@@ -3,7 +3,7 @@
 import type { Mutation } from '../../mutation/loader.ts';
 import type { EpisodeName } from '../../platform/episodes.ts';
 import type { Plan } from '../../platform/plan.ts';
-import { autopilot, bug, engine, node, type PlantedBug } from '../bug.ts';
+import { autopilot, bug, engine, node, probe, type PlantedBug } from '../bug.ts';
 
 export const TUNING = {
   heartbeatIntervalMs: 330,
@@ -200,6 +200,16 @@ export const autopilotBugs = {
     find: '!node.options.changeValueBeforePropose',
     replace: 'node.nodeId < 0',
   }),
+  'stalled-leader-cannot-readmit': bug(
+    'autopilot',
+    'a leader whose group 0 is stalled gives no vote to a node that has left its group before',
+    probe('stalledLeaderReadmits'),
+    {
+      file: autopilot('autopilot/led-groups'),
+      find: '> 0 && directory.group0.isLearning',
+      replace: '> 0 && directory.group0.mayPropose',
+    },
+  ),
   'stalled-group-holds-new-nodes': by(
     'lasting stall',
     STALLED,
