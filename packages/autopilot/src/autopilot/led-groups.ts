@@ -109,19 +109,39 @@ export class LedGroups {
   }
 
   async #change({ groupIdx, from, members: target }: Order, signal: AbortSignal): Promise<void> {
-    const { groups, directory, node } = this.#context;
+    const { groups, node } = this.#context;
     const group = groups.at(groupIdx);
     if (group === undefined) return;
     const options = { timeoutMs: node.options.tuning.timeoutMs, signal };
-    // Only a current group 0 proves that a former disk was not replaced.
-    const mayReadmit = this.#returningDisks(group, target).length > 0 && directory.group0.isLearning;
-    if (mayReadmit) await directory.group0.logBarrier(options);
+    const mayReadmit =
+      this.#returningDisks(group, target).length > 0 && (await this.#isGroup0Current(group, target, options));
     const { version, members, outgoing } = group.membership.current;
     if (outgoing !== undefined || !haveSameIds(idsOf(members, 'voter'), from)) return;
     const limits = { ...options, version, [BY_PROGRESS]: true };
     const readmit = mayReadmit ? this.#returningDisks(group, target) : [];
     const next = withAddressesVacated(members, target) ?? target;
     await group.membership.change({ kind: 'changeMembership', target: next }, limits, { readmit });
+  }
+
+  /**
+   * Only a current group 0 proves that a former disk was not replaced. Without that proof a change goes on, unless it
+   * would wait for the vote of such a disk.
+   */
+  async #isGroup0Current(
+    group: Group,
+    target: Order['members'],
+    options: { readonly timeoutMs: number; readonly signal: AbortSignal },
+  ): Promise<boolean> {
+    const { group0 } = this.#context.directory;
+    if (!group0.isLearning) return false;
+    try {
+      await group0.logBarrier(options);
+      return true;
+    } catch (error) {
+      const voters = target.filter(({ role }) => role === 'voter');
+      if (this.#returningDisks(group, voters).length > 0) throw error;
+      return false;
+    }
   }
 
   #returningDisks({ groupIdx, view }: Group, target: Order['members']): string[] {

@@ -34,7 +34,8 @@ export class Group0 {
 
   /**
    * Resolves when the replica has learned all that was chosen before the call, so that the configuration in its view is
-   * current. It need not have executed that. Rejects as `Node.readBarrier` does, but not for a stall.
+   * current. It need not have executed that. Rejects as `Node.readBarrier` does, but not for a stall of this replica.
+   * While the leader is stalled, it times out.
    */
   async logBarrier(options: CallOptions & { readonly timeoutMs: number }): Promise<void> {
     const group = this.#table.at(0);

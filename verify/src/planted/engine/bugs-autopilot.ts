@@ -206,8 +206,8 @@ export const autopilotBugs = {
     probe('stalledLeaderReadmits'),
     {
       file: autopilot('autopilot/led-groups'),
-      find: '> 0 && directory.group0.isLearning',
-      replace: '> 0 && directory.group0.mayPropose',
+      find: '!group0.isLearning',
+      replace: '!group0.mayPropose',
     },
   ),
   'stalled-group-holds-new-nodes': by(
