@@ -377,6 +377,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'order',
       'versions',
       'slots',
+      'platform-workloads',
     ],
     lab: [],
     transcript: ['lab'],

@@ -15,7 +15,7 @@ import { linkProbes } from './machines/link-probes.ts';
 import { nodeProbes } from './machines/node-probes.ts';
 import { replicaProbes } from './machines/replica-probes.ts';
 import { orderProbes } from './order/probes.ts';
-import { platformProbes } from './platform/probes.ts';
+import { platformProbes } from './platform-workloads/probes.ts';
 import { slotProbes } from './slots/probes.ts';
 import { skipProbes } from './skips/probes.ts';
 import { releaseProbes } from './releases/probes.ts';
