@@ -1,10 +1,17 @@
-/** Importing this gives each test a new folder, which is removed after it. */
+/** Importing this gives each test a new folder. It is removed after the test's own hooks, which may still end what writes to it. */
 
 import { rmSync } from 'node:fs';
-import { afterEach, beforeEach } from '@jest/globals';
+import { afterAll, beforeEach } from '@jest/globals';
 import { temporaryFolder } from './repair-folders.ts';
 
 export let directory: string;
 
-beforeEach(() => void (directory = temporaryFolder()));
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+const remove = (): void => {
+  if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
+};
+
+beforeEach(() => {
+  remove();
+  directory = temporaryFolder();
+});
+afterAll(remove);

@@ -23,6 +23,8 @@ let project: Project;
 
 /** A project that has the package of a built checkout, and the libraries of this one. */
 const projectWith = async (checkout: string, name: string): Promise<Project> => {
+  // The types of a release that was built below node_modules name paths that cannot be joined.
+  const assemble = checkout === root ? 'assemble' : 'assembleCode';
   const made = new Project(join(scratch, name));
   const gaios = join(made.folder, 'node_modules/gaios');
   mkdirSync(gaios, { recursive: true });
@@ -31,7 +33,7 @@ const projectWith = async (checkout: string, name: string): Promise<Project> => 
   symlinkSync(join(root, 'node_modules/drizzle-orm'), join(gaios, '../drizzle-orm'));
   symlinkSync(join(root, 'packages/node/node_modules/zod'), join(gaios, '../zod'));
   await made.run(`cp ${checkout}/package.json ${gaios}
-    node -e "import('${checkout}/scripts/assemble.mjs').then((it) => it.assemble('${gaios}/dist'))"`);
+    node -e "import('${checkout}/scripts/assemble.mjs').then((it) => it.${assemble}('${gaios}/dist'))"`);
   return made;
 };
 
