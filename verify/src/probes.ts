@@ -1,6 +1,7 @@
 /** All probes. A probe throws if its rule is broken. To add some, spread another table into this one. */
 
 import { copyProbes } from './bytes/copy-probes.ts';
+import { holdProbes } from './bytes/hold-probes.ts';
 import { loadProbes } from './bytes/load-probes.ts';
 import { byteProbes } from './bytes/probes.ts';
 import { stepProbes } from './bytes/step-probes.ts';
@@ -56,6 +57,7 @@ export const probes = {
   ...stepProbes,
   ...copyProbes,
   ...loadProbes,
+  ...holdProbes,
   ...valueTypeProbes,
   ...integerProbes,
   ...mixedProbes,

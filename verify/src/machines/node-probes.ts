@@ -39,6 +39,9 @@ export const nodeProbes = {
   }),
 
   staleView: staged(async ({ cluster, follower }) => {
+    // The first call of a machine needs the peers in any case.
+    await cluster.complete(follower.machine(Subject).count());
+    await cluster.complete(follower.machine(Subject).now());
     cutOff(cluster, follower.nodeId);
     const view = follower.machine(Subject).now({ timeoutMs: 200 });
     expectEqual(

@@ -197,7 +197,7 @@ export const machineBugs = {
         replace: 'false;',
       },
     ],
-    detectors: [probe('slicedSnapshot')],
+    detectors: [probe('heldSnapshot')],
   },
   'traits-not-restored': {
     rule: 'state',
@@ -240,7 +240,7 @@ export const machineBugs = {
     does: 'a timer fires shortly before its time',
     change: [
       {
-        file: machine('replica/replay/rules'),
+        file: machine('strict/background-handlers'),
         find: 'timer.dueMs > header.nowMs || timer.order',
         replace: 'timer.dueMs > header.nowMs + 50 || timer.order',
       },
