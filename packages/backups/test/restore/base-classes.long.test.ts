@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, jest, test } from '@jest/globals';
 import { gaios } from '@gaios/test-harness/command';
 import { CALL, moduleOf, newFolder, write } from '@gaios/test-harness/log-folders';
-import * as shards from '@gaios/test-harness/modules/log/shards';
+import * as shards from '@gaios/test-harness/modules/log/base-classes';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { Node } from '../../../node/src/index.ts';
@@ -27,7 +27,7 @@ const restore = async (from: string, ...flags: string[]) => {
 
 /** A module in which this class adds a further record with each operation. */
 const changed = (name: string): string => {
-  const [file, from] = [join(newFolder(), 'changed.mjs'), JSON.stringify(moduleOf('shards'))];
+  const [file, from] = [join(newFolder(), 'changed.mjs'), JSON.stringify(moduleOf('base-classes'))];
   const source = `import * as shards from ${from};
     export * from ${from};
     const value = Buffer.from('add more');
@@ -53,7 +53,7 @@ describe.each(['the main thread', 'threads'])('on %s', (where) => {
         const directory = join(dataDir, 'machines', `${groupIdx}-${life}`);
         return Object.values(shards).map((Class) => new Class({ directory }));
       };
-      const threads = { module: pathToFileURL(moduleOf('shards')), count: 1 };
+      const threads = { module: pathToFileURL(moduleOf('base-classes')), count: 1 };
       const machines = where === 'threads' ? { threads } : { stateMachines };
       return Node.run({ nodeId, nodes, dataDir, synchronous: 'off', ...CALL, ...machines, ...more });
     };
@@ -104,7 +104,7 @@ describe.each(['the main thread', 'threads'])('on %s', (where) => {
       cluster.all.some((node) => node.status().backups.log?.restorable?.atMs >= atMs);
     await until('the first backup', () => reached(0));
     /** Restores to the present, after the replicas have had time to compare themselves. */
-    const restoreNow = async (module = moduleOf('shards')) => {
+    const restoreNow = async (module = moduleOf('base-classes')) => {
       await sleep(1_500);
       const atMs = Date.now();
       await cluster.node.readBarrier(0);
