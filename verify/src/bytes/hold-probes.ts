@@ -23,7 +23,7 @@ class Holder extends SnapshotStateMachine {
     return { bytes: this.#read(this.count, release), abort: release };
   }
 
-  async loadSnapshot(pieces: AsyncIterable<Uint8Array>): Promise<void> {
+  async loadSnapshot(_groupIdx: number, pieces: AsyncIterable<Uint8Array>): Promise<void> {
     this.count = Number(await text(pieces));
   }
 
