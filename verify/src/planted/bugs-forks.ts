@@ -225,9 +225,22 @@ export const forkBugs = {
     [machine('replica/replica'), 'this.#writes.sum', '0 * this.#writes.sum'],
     'unconfirmedPast',
   ),
-  'way-is-hashed': bug(
-    'a timer that a handler sets twice counts twice',
-    [machine('replica/outcomes'), 'set === undefined ? mixText(0, both) : -set', 'mixText(set ?? 0, both)'],
-    'refactoring',
-  ),
+  // Either of the two places alone keeps the rule.
+  'way-is-hashed': {
+    rule: 'forks',
+    does: 'a timer that a handler sets twice counts twice',
+    change: [
+      {
+        file: machine('strict/pending-changes'),
+        find: 'timerKey(change.name, change.key)',
+        replace: 'timerKey(change.name, `${change.key}/${change.dueMs}`)',
+      },
+      {
+        file: machine('replica/outcomes'),
+        find: 'set === undefined ? mixText(0, both) : -set',
+        replace: 'mixText(set ?? 0, both)',
+      },
+    ],
+    detectors: [probe('refactoring')],
+  },
 } as const satisfies Readonly<Record<string, PlantedBug>>;
