@@ -110,7 +110,8 @@ test.each(['hangs', 'fails'])('while the lookup %s, the last good address is dia
     const port = Number(addressOf(two).address.split(':').at(-1));
     const frozen = createServer((socket) => socket.on('error', () => {}).resume());
     jest.mocked(dns.lookup).mockImplementationOnce((host, ...rest) => {
-      process.nextTick(rest.at(-1) as Callback, null, [{ address: host, family: 4 }]);
+      const answer = rest.length > 1 ? [[{ address: host, family: 4 }]] : [host, 4];
+      process.nextTick(rest.at(-1) as Callback, null, ...answer);
     });
     await once(frozen.listen(port, '127.0.0.2').unref(), 'listening');
     const peers = [{ nodeId: 2, address: `two.test:${port}` }];

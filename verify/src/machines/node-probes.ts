@@ -51,6 +51,19 @@ export const nodeProbes = {
     );
   }),
 
+  staleLiveView: staged(async ({ cluster, follower }) => {
+    const subject = follower.machine(Subject);
+    await cluster.complete(subject.count());
+    await cluster.complete(subject.now());
+    cutOff(cluster, follower.nodeId);
+    const stop = new AbortController();
+    const first = endOf(() => subject.live('now', undefined, { signal: stop.signal }).next());
+    await cluster.advance(200);
+    stop.abort();
+    const { value } = Object(await cluster.complete(first)) as { readonly value?: unknown };
+    expectEqual('the result that a watcher gets from a node that is cut off', value, undefined);
+  }),
+
   slicedSnapshot: staged(
     async ({ cluster, leader, follower, machines }) => {
       const subject = leader.machine(Subject);

@@ -149,11 +149,16 @@ export const callerBugs = {
   }),
 
   // A7
-  'live-without-barrier': bug('live', 'a node that lags gives a watcher an earlier result', withFaults, {
-    file: services('live/live-views'),
-    find: 'await machine.read(options);',
-    replace: 'await Promise.resolve();',
-  }),
+  'live-without-barrier': bug(
+    'live',
+    'a node that lags gives a watcher an earlier result',
+    probe('staleLiveView'),
+    {
+      file: services('live/live-views'),
+      find: 'await machine.read(options);',
+      replace: 'await Promise.resolve();',
+    },
+  ),
   'live-overtaken': bug('live', 'a result lacks a command of its watcher that has returned', inMemory, {
     file: machine('handle/live-watcher'),
     find: 'commands.returned !== returned',
