@@ -57,7 +57,7 @@ export const nodeProbes = {
     await cluster.complete(subject.now());
     cutOff(cluster, follower.nodeId);
     const stop = new AbortController();
-    const first = endOf(() => subject.live('now', undefined, { signal: stop.signal }).next());
+    const first = endOf(() => subject.live('now', { signal: stop.signal }).next());
     await cluster.advance(200);
     stop.abort();
     const { value } = Object(await cluster.complete(first)) as { readonly value?: unknown };
