@@ -416,7 +416,11 @@ export const archiveBugs = {
   'resolved-fork-replayed': bug(
     'archive',
     'the archive goes on after a resolved fork',
-    { by: 'archive', name: 'archive-fork', given: { ...twoGroups, groups: 1, simulatedMs: 2_000 } },
+    {
+      by: 'archive',
+      name: 'archive-fork',
+      given: { ...twoGroups, voters: 2, groups: 1, simulatedMs: 2_000 },
+    },
     { file: backups('archive/next-piece'), find: 'page.findIndex(hasKeptState)', replace: 'Number(-1)' },
   ),
   // N5
