@@ -72,10 +72,15 @@ export const orderProbes = {
         calls.push((ledgers[at % ledgers.length] as Ledger).pay(id, {}));
       };
       for (let count = 0; count < 8; count++) calls.push(leader.propose(0, Buffer.alloc(500_000), ON_BYTES));
-      for (let step = 0; step < 12; step++) {
-        pay('remote', remote, step);
+      for (let step = 0; step < 24; step++) {
         // That is when the client's command arrives. In half of the steps, both commands are for the same machine.
-        cluster.clock.setTimer(1, () => pay('own', own, Math.floor(step / 2)));
+        const payThen = (): void =>
+          void cluster.clock.setTimer(1, () => pay('own', own, Math.floor(step / 2)));
+        const isOwnFirst = step % 3 === 1;
+        if (isOwnFirst) payThen();
+        pay('remote', remote, step);
+        await cluster.advance(0);
+        if (!isOwnFirst) payThen();
         await cluster.advance(2);
       }
       await cluster.complete(Promise.all(calls));
