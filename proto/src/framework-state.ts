@@ -225,7 +225,7 @@ export function* frameworkSteps(encoded: Uint8Array): Generator<void, FrameworkS
 
 /** Byte arrays in the result are views of `encoded`. @throws WireError if the state is invalid */
 export const decodeFrameworkState = (encoded: Uint8Array): FrameworkState => {
-  for (const steps = frameworkSteps(encoded); ; ) {
+  for (const steps = frameworkSteps(encoded); ;) {
     const step = steps.next();
     if (step.done === true) return step.value;
   }

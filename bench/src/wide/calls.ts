@@ -61,7 +61,10 @@ export const callRows = <V extends Via>(calls: Calls<V>): Row[] =>
         {
           name: bare.name + beside.suffix,
           prepare: async (scene) =>
-            workOf(scene, { call: await (calls.reachBare ?? beside.open)(scene, bare.open(scene)), check: () => {} }),
+            workOf(scene, {
+              call: await (calls.reachBare ?? beside.open)(scene, bare.open(scene)),
+              check: () => {},
+            }),
         },
       ],
     };

@@ -211,7 +211,10 @@ class Copier {
     directory: DirectoryState['entries'] | undefined,
   ): Promise<Copied | undefined> {
     const { groupIdx } = cutGroup;
-    const [{ examine, onUnexamined, onUndecodable, clock = systemClock }, { root }] = [this.#options, this.#writer];
+    const [{ examine, onUnexamined, onUndecodable, clock = systemClock }, { root }] = [
+      this.#options,
+      this.#writer,
+    ];
     const asked = { bytes: chosen.bytes, examine: examine !== undefined && root === undefined };
     const open = await fromSource(() => chosen.source.open(groupIdx, chosen.id, asked));
     try {

@@ -45,7 +45,9 @@ describe('preferred leaders', () => {
   ])('the shares are equal with %s', (_what, groupCount, nodes, votersOf) => {
     const groups = groupsOf(groupCount, votersOf);
     const leaders = preferredLeaders(groups);
-    expect(share(groupCount, (groupIdx) => leaders.get(groupIdx))).toEqual(Array(nodes).fill(groupCount / nodes));
+    expect(share(groupCount, (groupIdx) => leaders.get(groupIdx))).toEqual(
+      Array(nodes).fill(groupCount / nodes),
+    );
     expect(groups.every(({ groupIdx, voters }) => voters.includes(leaders.get(groupIdx)!))).toBe(true);
     expect(preferredLeaders(groupsOf(groupCount, (at) => votersOf(at).toReversed()))).toEqual(leaders);
   });

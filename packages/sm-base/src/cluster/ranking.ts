@@ -39,7 +39,9 @@ export const preferredLeaders = (groups: readonly VotedGroup[]): Map<number, num
   if (new Set(voted.map(({ voters }) => String(inRank(0, voters)))).size < 2) return leaders;
 
   const nodeIds = inRank(0, [...new Set(voted.flatMap(({ voters }) => voters))]);
-  const shares = new Map(nodeIds.map((nodeId): [number, Share] => [nodeId, { nodeId, count: 0, offers: new Map() }]));
+  const shares = new Map(
+    nodeIds.map((nodeId): [number, Share] => [nodeId, { nodeId, count: 0, offers: new Map() }]),
+  );
   const give = (group: VotedGroup, to: Share): void => {
     leaders.set(group.groupIdx, to.nodeId);
     to.count++;

@@ -48,9 +48,13 @@ export interface StateMachineFixture {
  * @throws GaiosError INVALID_ARGUMENT
  */
 const checkFixture = (fixture: StateMachineFixture): void => {
-  const [name] = Object.entries(fixture).find(([each, value]) => /^quer/i.test(each) && Array.isArray(value)) ?? [];
+  const [name] =
+    Object.entries(fixture).find(([each, value]) => /^quer/i.test(each) && Array.isArray(value)) ?? [];
   if (name !== undefined && fixture.queries === undefined)
-    throw new GaiosError('INVALID_ARGUMENT', `\`stateMachineConformance\` has no option \`${name}\`. Name it \`queries\``);
+    throw new GaiosError(
+      'INVALID_ARGUMENT',
+      `\`stateMachineConformance\` has no option \`${name}\`. Name it \`queries\``,
+    );
 };
 
 const GROUP = 0;

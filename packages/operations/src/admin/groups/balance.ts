@@ -28,7 +28,9 @@ export const movesToBalance = (
         role !== 'learner' && up.has(nodeId) ? nodeId : [],
       );
       const preferred = preferredOf(groupIdx);
-      const isBest = voters.includes(preferred) && voters.every((nodeId) => priorityOf(nodeId, groupIdx) <= priorityOf(preferred, groupIdx));
+      const isBest =
+        voters.includes(preferred) &&
+        voters.every((nodeId) => priorityOf(nodeId, groupIdx) <= priorityOf(preferred, groupIdx));
       const able = isBest ? [preferred] : voters;
       const candidates = leader === self && master?.isMine === true ? able : [leader];
       return { leader, candidates, priorityOf: (nodeId) => priorityOf(nodeId, groupIdx) };

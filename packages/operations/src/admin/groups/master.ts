@@ -54,7 +54,11 @@ export const masterRoutes = {
       const options = { ...timeoutOf(fields), signal };
       const moved: Move[] = [];
       const failed: (Move & { readonly error: unknown })[] = [];
-      const moves = movesToBalance(source.status(), (...whose) => placement.priorityOf(...whose), (groupIdx) => placement.preferredLeaderOf(groupIdx));
+      const moves = movesToBalance(
+        source.status(),
+        (...whose) => placement.priorityOf(...whose),
+        (groupIdx) => placement.preferredLeaderOf(groupIdx),
+      );
       for (const move of moves) {
         try {
           await source.transferMaster(move.groupIdx, move.to, options);
