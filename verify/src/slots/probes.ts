@@ -1,9 +1,12 @@
-/** Fixed schedules for the epochs of slots. A random run seldom keeps a copy of a value under way for a whole move. */
+/** Fixed schedules for slots. A random run seldom keeps a copy of a value under way for a whole move, and makes no repair. */
 
 import { GaiosError, type ExecuteContext } from '@gaios/sm-base';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { violated } from '@gaios/testkit/internal';
-import { encode, GROUPS, KEYS, Lists, LISTS } from './lists.ts';
+import { repairOf } from 'gaios/internal';
+import { expectEqual, onCluster } from '../harness/probe.ts';
+import { SlotChecker } from './checker.ts';
+import { encode, GROUPS, KEYS, Lists, LISTS, slotOf } from './lists.ts';
 
 /** It is in slot 0, which begins in group 0. */
 const KEY = KEYS[0]!;
@@ -44,7 +47,57 @@ const checkOldPlaces = async (move: (cluster: TestCluster) => Promise<unknown>):
   }
 };
 
+/**
+ * Node 1 misses the move of a slot from group 1 to group 2, and is then the only survivor of group 1. Node 4 has group 2.
+ * So the slot has two owners after the repair, and the callers must still see only one history of its key.
+ */
+const checkRepairedOwner = async (cluster: TestCluster): Promise<void> => {
+  const key = KEYS.find((each) => slotOf(each) === 1)!;
+  const checker = new SlotChecker(() => {});
+  const write = async (nodeId: number, id: string): Promise<void> => {
+    const handle = cluster.node(nodeId).stateMachine<string>(LISTS, { key });
+    checker.saw(handle, key, await cluster.complete(handle.propose(encode(key, id))));
+  };
+  const read = async (nodeId: number): Promise<void> => {
+    const handle = cluster.node(nodeId).stateMachine(LISTS, { key });
+    checker.reading(handle, key, true)((await cluster.complete(handle.read(key))) as string);
+  };
+  const unlessDisputed = (call: Promise<void>): Promise<void> =>
+    call.catch((error: unknown) => {
+      if (!(error instanceof GaiosError && error.code === 'SLOT_CONFLICT')) throw error;
+    });
+
+  await cluster.complete(cluster.node(1).removeMember(1, 4));
+  await cluster.complete(cluster.node(4).createGroup({ groupIdx: 2, members: [4], kind: 'lists' }));
+  await write(1, 'before');
+  await cluster.advance(3_000);
+  cluster.crash(1);
+  await cluster.waitForLeaders();
+  await cluster.complete(cluster.node(2).moveSlot(LISTS, 1, 2));
+  await write(2, 'moved');
+  for (const nodeId of [2, 3]) cluster.crash(nodeId);
+  await cluster.restart(1);
+  await cluster.advance(10_000);
+  const repair = repairOf(cluster.node(1));
+  const { hash } = await cluster.complete(repair.plan());
+  await cluster.complete(repair.apply(hash, false, 'production'));
+  for (const nodeId of [1, 4]) cluster.crash(nodeId, 'kept');
+  await cluster.complete(Promise.all([1, 4].map((nodeId) => cluster.boot(nodeId))));
+
+  // The first calls come before the groups have compared their slots.
+  for (const id of ['early', 'late']) {
+    await unlessDisputed(read(1));
+    await unlessDisputed(write(1, id));
+    await cluster.advance(10_000);
+  }
+  const { conflicts } = await cluster.complete(cluster.node(1).showSlots(LISTS));
+  const owners = conflicts.map((conflict) => conflict.owners.toSorted((a, b) => a - b));
+  expectEqual('the owners after the repair', owners, [[1, 2]]);
+};
+
 export const slotProbes = {
+  repairedOwner: (): Promise<void> =>
+    onCluster({ learners: 1, groupCount: GROUPS, stateMachines: () => [new Lists()] }, checkRepairedOwner),
   returnedSlot: (): Promise<void> =>
     checkOldPlaces(async (cluster) => {
       for (const groupIdx of [1, 0]) await cluster.complete(cluster.node(1).moveSlot(LISTS, 0, groupIdx));

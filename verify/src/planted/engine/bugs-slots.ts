@@ -22,6 +22,7 @@ const crashing: BySlots = { by: 'slots', given: { ...busy, faults: { kinds: ['cr
 
 const table = engine('slots/slot-table');
 const driver = services('bytes/slot-driver');
+const disputes = services('bytes/slot-disputes');
 
 export const slotBugs = {
   'frozen-slot-takes-values': bug('slots', 'a slot takes values while it is copied', calm, {
@@ -84,4 +85,20 @@ export const slotBugs = {
     find: "{ row: own, move: 'drop' }",
     replace: "{ row: { ...own, state: 'gone' }, move: 'drop' }",
   }),
+  'repaired-group-serves-at-once': bug(
+    'slots',
+    'a repaired group serves its slots before it has compared them with the other groups',
+    probe('repairedOwner'),
+    { file: disputes, find: 'if (this.#isDue(group)) return false;', replace: '' },
+  ),
+  'disputed-slot-is-served': bug(
+    'slots',
+    'a repaired group serves a slot that has a second owner',
+    probe('repairedOwner'),
+    {
+      file: disputes,
+      find: 'disputesOf(conflicts.flat(), groupIdx, table)',
+      replace: 'disputesOf(conflicts.flat().slice(1), groupIdx, table)',
+    },
+  ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;
