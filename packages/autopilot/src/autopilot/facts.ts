@@ -127,10 +127,13 @@ export class Cluster {
 
   /** Whether the node could become a voter of the group now. */
   canTake(node: NodeFacts, group: GroupFacts): boolean {
-    // The leader binds a former disk again only after a read of group 0.
-    const cannotRead = !group.mayReadmit && this.node(group.leader)?.unfit.includes(0) === true;
-    if (cannotRead && group.returning.includes(node.nodeId)) return false;
+    if (group.returning.includes(node.nodeId) && !this.canReadmit(group)) return false;
     return this.canRun(node, group) && !group.voters.includes(node.nodeId);
+  }
+
+  /** Whether the group's leader could bind a former disk again. It needs a read of group 0 for that. */
+  canReadmit({ mayReadmit, leader }: GroupFacts): boolean {
+    return mayReadmit || this.node(leader)?.unfit.includes(0) !== true;
   }
 
   /** Whether the node needs a replica of the group, with or without a vote. */

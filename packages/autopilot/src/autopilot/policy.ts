@@ -140,6 +140,8 @@ const keepsReplica = (cluster: Cluster, group: GroupFacts, node: NodeFacts, isCa
   if (node.isEverywhere !== false && runsKind(node, group)) return true;
   // It could take a vote, and would count as unfit once its stalled replica is gone.
   if (group.isStalled) return true;
+  // Once it has left, it could not take a vote any more.
+  if (!cluster.canReadmit(group)) return true;
   // It is proving its code.
   if (node.phase === 'new' && node.state === 'up') return true;
   // It serves until it has stopped, or has only just lost its connection.

@@ -64,3 +64,17 @@ test.each([
     expect(idsIn(step, 'voter')).toEqual(voters);
   },
 );
+
+test.each([
+  [[], false, [[]]],
+  [[0], true, [[]]],
+  [[0], false, []],
+])(
+  'a spare learner stays only if the leader could not bind its disk again: unfit for %j, mayReadmit: %s',
+  (unfit, mayReadmit, learners) => {
+    const nodes = [1, 2, 3, 4].map((id) => nodeOf(id, id === 1 ? { unfit } : {}));
+    const groups = [groupOf(0, [2, 3, 4]), groupOf(1, [1, 2, 3], { learners: [4], mayReadmit })];
+    const steps = plan(factsOf(nodes, groups)).steps.filter(({ groupIdx }) => groupIdx === 1);
+    expect(steps.map((step) => idsIn(step, 'learner'))).toEqual(learners);
+  },
+);
