@@ -41,6 +41,10 @@ export class SlotGroups {
     await this.#router.request({ kind: 'slotCheck', groupIdx, smId, asksMembers: true, ...OWN }, options);
   }
 
+  async requireVersion({ groupIdx, smId }: SlotAt, version: number, options: AttemptOptions): Promise<void> {
+    await this.#router.request({ kind: 'slotVersion', groupIdx, smId, version, ...OWN }, options);
+  }
+
   async step(
     at: SlotAt,
     step: Pick<NodeRequest<'slotStep'>, 'row' | 'move' | 'page'>,

@@ -1,8 +1,8 @@
 /** Spreading a machine over more groups, and looking at the result. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { SHARDS, valueOf } from '@gaios/test-harness/shards';
-import { KEY, ShardsCluster } from './shards-cluster.ts';
+import { Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
+import { KEY, KEYS, ShardsCluster } from './shards-cluster.ts';
 
 jest.setTimeout(120_000);
 
@@ -40,4 +40,14 @@ test('a spread creates its groups, can be interrupted, and goes on through anoth
   expect(await shards.failureOf(cluster.node(3).spreadSlots(SHARDS, 1))).toMatchObject({
     code: 'INVALID_ARGUMENT',
   });
+});
+
+test('a spread puts the version of its class in force in the groups that it creates', async () => {
+  class Second extends Shards {
+    static readonly version = 2;
+  }
+  shards = await ShardsCluster.start(() => new Second(), { groupCount: 2 });
+  await shards.cluster.advance(5_000);
+  expect(await shards.complete(shards.node.spreadSlots(SHARDS, 4))).toHaveLength(256);
+  expect(await shards.settled()).toEqual({ 0: KEYS.length });
 });
