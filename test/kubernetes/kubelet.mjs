@@ -2,7 +2,7 @@
  * Stands in for the scheduler and the kubelets: volumes, variables, init containers, restarts, the readiness probe, the
  * `preStop` hook, SIGTERM and SIGKILL. It has no liveness probes, no limits, and no rules for placing pods.
  */
-import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { makeNetwork, startContainer } from './container.mjs';
@@ -110,7 +110,7 @@ class Pod {
     signal('SIGKILL');
   }
 
-  /** Makes a volume, or adds and removes its keys. */
+  /** Makes a volume, or adds and removes its keys. The files of a ConfigMap change under a running pod, too. */
   #folderOf({ name, secret, configMap, persistentVolumeClaim: claim }) {
     const { claims, secrets, configMaps } = this.kubelet;
     const folder = resolve(
@@ -122,7 +122,10 @@ class Pod {
     if (data === undefined) return folder;
     for (const key of readdirSync(folder)) if (!(key in data)) rmSync(`${folder}/${key}`);
     for (const [key, value] of Object.entries(data))
-      if (!existsSync(`${folder}/${key}`))
+      if (
+        !existsSync(`${folder}/${key}`) ||
+        (configMap && readFileSync(`${folder}/${key}`, 'utf8') !== value)
+      )
         writeFileSync(`${folder}/${key}`, value, secret ? 'base64' : 'utf8');
     return folder;
   }
