@@ -43,8 +43,8 @@ export const registerExport: Register = (parent, io) => {
     });
   finishAdmin(
     withFetching(command),
-    'gaios export shop --to shop.sqlite --admin a:7201 --secret-file secret',
+    'gaios export Shop --to shop.sqlite --admin a:7201 --secret-file secret',
     'gaios export 1 --to shop.sqlite --from /backup/monday',
-    'gaios export shop --to before.sqlite --from s3://backups/shop --at 10m',
+    'gaios export Shop --to before.sqlite --from s3://backups/shop --at 10m',
   );
 };

@@ -40,9 +40,9 @@ export const registerImport: Register = (parent, io) => {
     });
   withExamples(
     withCallOptions(command, 'how long to keep trying each batch'),
-    'gaios import shop addProducts products.csv --clients localhost:7300',
-    'gaios import shop addProducts sheet.csv --encoding windows-1252 --decimal ,',
-    'gaios import shop addProducts shop.db --table products',
+    'gaios import Shop addProducts products.csv --clients localhost:7300',
+    'gaios import Shop addProducts sheet.csv --encoding windows-1252 --decimal ,',
+    'gaios import Shop addProducts shop.db --table products',
   );
 };
 

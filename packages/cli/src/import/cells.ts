@@ -83,7 +83,7 @@ const timestamp: Convert = (text, { utc, takesTime }) => {
 };
 
 const FINER_THAN_DATE =
-  "has microseconds, but a Date keeps only milliseconds. Use z.iso.datetime() in the schema, or export date_trunc('milliseconds', column)";
+  "has microseconds, but a Date keeps only milliseconds. Use z.iso.datetime() in the schema, or export date_trunc('milliseconds', column) AS column";
 
 const date: Convert = (text, options) => {
   const json = timestamp(text, { ...options, takesTime: () => false });
