@@ -137,6 +137,11 @@ test('a version whose step fails is held back, and the group goes on', async () 
   await add(1);
   expect([inForce(), await sums()]).toEqual([1, [21, 21, 21]]);
   expect(errors).toEqual([expect.stringMatching(/version 2 of state machine 1 is held back.*UNIQUE/)]);
+  await expect(add(1, { minVersion: 2 })).rejects.toMatchObject({
+    code: 'NOT_DEPLOYED',
+    outcome: 'not-executed',
+    message: expect.stringContaining('its migrations have failed'),
+  });
   for (const nodeId of [1, 2, 3]) await deploy(nodeId, Doubling);
   await untilVersion(2);
   expect(await sums()).toEqual([42, 42, 42]);

@@ -41,6 +41,11 @@ export class Steps {
       .then(ended, ended);
   }
 
+  /** Whether a trial has just failed, so that no newer version can take effect through this node. */
+  isHeldBack(group: MigratedGroup, smId: number): boolean {
+    return this.#context.clock.monotonicMs() < (this.#restUntilMs.get(group)?.get(smId) ?? -Infinity);
+  }
+
   /** Whether the steps up to this version succeed on this replica. If they failed at the entry, every replica would stall. */
   async passTrial(group: MigratedGroup, smId: number, version: number): Promise<boolean> {
     const { groupIdx, executor } = group;
@@ -48,10 +53,10 @@ export class Steps {
     const migrations = migrationsOf(group.machines.get(smId));
     const inForce = executor.declarationOf(smId).version;
     if (migrations?.versions.some((each) => each > inForce && each <= version) !== true) return true;
+    if (this.isHeldBack(group, smId)) return false;
     const rests = this.#restUntilMs.get(group) ?? new Map<number, number>();
     this.#restUntilMs.set(group, rests);
     const beganMs = clock.monotonicMs();
-    if (beganMs < (rests.get(smId) ?? -Infinity)) return false;
     try {
       await executor.between(() => migrations.rehearse(groupIdx, version));
       return true;
