@@ -117,17 +117,19 @@ export class Access {
     const ask = async (): Promise<void> => {
       const stays = await mayStay();
       if (isCancelled) return;
-      if (stays) timer = wait();
+      if (stays) repeating.timer = wait();
       else revoked();
     };
     const wait = (): Timer => clock.setTimer(this.#reauthenticateEveryMs, () => void ask());
-    let timer = wait();
-    return {
-      cancel: () => {
+    // The timer is a field, so that the search for leftovers can see which connection holds it.
+    const repeating = {
+      timer: wait(),
+      cancel: (): void => {
         isCancelled = true;
-        timer.cancel();
+        repeating.timer.cancel();
       },
     };
+    return repeating;
   }
 
   /** Undefined if the node has no tokens. */
