@@ -1,4 +1,4 @@
-# Build it in the root of the repository: docker build -f deploy/Dockerfile -t gaios:0.12.0 .
+# Build it in the root of the repository: docker build -f deploy/Dockerfile -t gaios:0.13.0 .
 # It serves the recipes. For your own machines, use the Dockerfile that `gaios init` writes: see docs/kubernetes.md.
 
 FROM node:26-trixie-slim AS build

@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 
 /** The commit of Gaios 0.1.0. */
 export const FIRST_RELEASE = 'd9f09a4';
-/** The commit of Gaios 0.11.0. */
-export const LAST_RELEASE = 'a127a1c9';
+/** The commit of Gaios 0.12.0. */
+export const LAST_RELEASE = '2e2f8ce8';
 
 const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);

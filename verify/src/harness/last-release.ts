@@ -1,11 +1,12 @@
 /** For runs and tests of an upgrade that is not finished. */
 
 import { decodePayload, encodePayload } from '@gaios/proto';
+import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
 import type { MemoryNetwork } from '@gaios/testkit';
 
 /**
  * Lets the nodes for which `isOld` holds speak the wire version of the last release, so that their groups keep the cluster
- * version 1. Call it before the nodes start.
+ * version 2. Call it before the nodes start.
  */
 export const speakAsLastRelease = (network: MemoryNetwork, isOld: (nodeId: number) => boolean): void => {
   const carry = network.carry.bind(network);
@@ -14,7 +15,7 @@ export const speakAsLastRelease = (network: MemoryNetwork, isOld: (nodeId: numbe
     const isMixed = isOld(to) || isOld(transport.self?.nodeId ?? to);
     const decoded = isMixed ? decodePayload(sent.payload) : undefined;
     if (decoded?.kind !== 'pair' || decoded.message.kind !== 'Heartbeat') return carry(transport, to, sent);
-    const message = { ...decoded.message, wireVersion: undefined };
+    const message = { ...decoded.message, wireVersion: CLUSTER_VERSION - 1 };
     return carry(transport, to, { ...sent, payload: encodePayload({ kind: 'pair', message }) });
   };
 };

@@ -57,7 +57,7 @@ export class MomentResponder {
     const options = calls.checkLong(given);
     const { timeoutMs = 0, signal } = options;
     const { moments } = this.#checked(groupIdx);
-    await calls.group(groupIdx).requireClusterVersion('a backup', { timeoutMs, signal });
+    await calls.group(groupIdx).requireClusterVersion(2, 'a backup', { timeoutMs, signal });
     await checkpoints.waitFor(groupIdx, moments.whenFree(), options);
     await checkpoints.waitFor(groupIdx, calls.ownBarrier(groupIdx, timeoutMs), options);
     const holdMs = Math.ceil(TIMEOUT_SHARE * node.options.tuning.timeoutMs);

@@ -40,12 +40,11 @@ export interface ClusterVersionsHost {
   readonly peers: { readonly liveness: Pick<PeerLiveness, 'isUp' | 'wireVersionOf'> };
 }
 
-const ENTRY = versionEntry(SYSTEM_SM_ID, CLUSTER_VERSION);
+/** The wire version of the last release. A node refuses peers that speak an older one. */
+const WIRE_VERSION_MIN = CLUSTER_VERSION - 1;
 
 /** After this time, the next heartbeat begins another attempt. */
 const ATTEMPT_MS = 10_000;
-
-const isRaised = (group: VersionedGroup): boolean => group.clusterVersion >= CLUSTER_VERSION;
 
 const hasMember = (group: VersionedGroup, nodeId: number): boolean =>
   group.members.some((member) => member.nodeId === nodeId);
@@ -66,18 +65,24 @@ export class ClusterVersions {
   /** Called once per heartbeat interval. */
   tick(): void {
     for (const group of this.#unraised.keys()) {
-      if (isRaised(group) || group.isStopped) this.#unraised.delete(group);
+      if (group.clusterVersion >= CLUSTER_VERSION || group.isStopped) this.#unraised.delete(group);
       else if (group.leads && this.#mayRaise(group)) this.#raise(group).catch(() => {});
     }
   }
 
-  /** What the first instance of a group holds besides its members, so that a new group never runs by older rules. */
-  bootstrapEntry(group: VersionedGroup): ProposalRequest | undefined {
-    return this.#awaited(group).length === 0 ? ENTRY : undefined;
+  /** The newest cluster version that all the members of a group can run. */
+  commonVersion(group: VersionedGroup): number {
+    return this.#awaited(group).length === 0 ? CLUSTER_VERSION : WIRE_VERSION_MIN;
   }
 
-  /** Whether a peer of that wire version would execute one of its groups by rules that are no longer in force. */
+  /** What the first instance of a group holds besides its members, so that a new group never runs by older rules. */
+  bootstrapEntry(group: VersionedGroup): ProposalRequest {
+    return versionEntry(SYSTEM_SM_ID, this.commonVersion(group));
+  }
+
+  /** Whether a peer is older than the last release, or would execute one of its groups by rules that are no longer in force. */
   isTooOld(nodeId: number, wireVersion: number): boolean {
+    if (wireVersion < WIRE_VERSION_MIN) return true;
     return (
       wireVersion < CLUSTER_VERSION &&
       this.#host.groups.all.some((group) => group.clusterVersion > wireVersion && hasMember(group, nodeId))
@@ -88,21 +93,28 @@ export class ClusterVersions {
   get areAllUpgraded(): boolean {
     const { all } = this.#host.groups;
     const nodeIdsOf = ({ members }: VersionedGroup): number[] => members.map(({ nodeId }) => nodeId);
-    const upgraded = new Set(all.filter(isRaised).flatMap(nodeIdsOf));
+    const upgraded = new Set(all.filter(({ clusterVersion }) => clusterVersion > 1).flatMap(nodeIdsOf));
     return upgraded.size > 0 && all.flatMap(nodeIdsOf).every((nodeId) => upgraded.has(nodeId));
   }
 
   /** See `Group.requireClusterVersion`. */
-  async require(group: VersionedGroup, what: string, options: ReturnType<TimeLeft>): Promise<void> {
-    if (isRaised(group)) return;
+  async require(
+    group: VersionedGroup,
+    needed: number,
+    what: string,
+    options: ReturnType<TimeLeft>,
+  ): Promise<void> {
+    if (group.clusterVersion >= needed) return;
     const { clock } = this.#host.node;
     const { groupIdx } = group;
     const left = timeLeft(clock, options);
     // This replica may only lag.
     await group.read(left());
-    if (isRaised(group)) return;
+    // A proposal that is already under way may raise the group to a lower version.
+    while (group.clusterVersion < needed && this.commonVersion(group) >= needed)
+      await limited(clock, this.#raise(group), { facts: { groupIdx }, ...left() });
+    if (group.clusterVersion >= needed) return;
     const nodeIds = this.#awaited(group);
-    if (nodeIds.length === 0) return limited(clock, this.#raise(group), { facts: { groupIdx }, ...left() });
     const { liveness } = this.#host.peers;
     const why = nodeIds.map(
       (nodeId) =>
@@ -114,7 +126,7 @@ export class ClusterVersions {
 
   #mayRaise(group: VersionedGroup): boolean {
     const isCurrent = group.gid !== 0 && group.hasReplayed && !group.lacksState;
-    return isCurrent && group.refusal(true) === undefined && this.#awaited(group).length === 0;
+    return isCurrent && group.refusal(true) === undefined && this.commonVersion(group) > group.clusterVersion;
   }
 
   #raise(group: VersionedGroup): Promise<void> {
@@ -128,11 +140,13 @@ export class ClusterVersions {
   async #propose(group: VersionedGroup): Promise<void> {
     const timeoutMs = ATTEMPT_MS;
     await group.read({ timeoutMs });
-    if (isRaised(group)) return;
-    const { instanceId } = await group.proposals.propose(ENTRY, { waitForRoom: true, timeoutMs }, true);
+    const raised = this.commonVersion(group);
+    if (group.clusterVersion >= raised) return;
+    const entry = versionEntry(SYSTEM_SM_ID, raised);
+    const { instanceId } = await group.proposals.propose(entry, { waitForRoom: true, timeoutMs }, true);
     // The entry takes effect at the end of its instance.
     await group.executor.between(() => {}, instanceId);
-    if (group.groupIdx === 0)
+    if (group.groupIdx === 0 && raised === CLUSTER_VERSION)
       this.#host.node.telemetry.log(
         'info',
         'the upgrade is finished, and older versions of Gaios can no longer run this cluster',

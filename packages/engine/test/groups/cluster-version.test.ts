@@ -33,7 +33,7 @@ const started = jest.spyOn(ClusterVersions.prototype, 'started');
 /** Asks the replica of group 1 on the node that has started last. */
 const requireVersion = (cluster: TestCluster) => {
   const [group] = started.mock.calls.findLast(([{ groupIdx }]) => groupIdx === 1)!;
-  return cluster.complete((group as Group).requireClusterVersion('a test', { timeoutMs: 5000 }));
+  return cluster.complete((group as Group).requireClusterVersion(3, 'a test', { timeoutMs: 5000 }));
 };
 
 test.each([1, 3])('a new cluster of %d nodes has the new version from its first instance', async (voters) => {

@@ -107,7 +107,7 @@ export class SlotDisputes {
     );
     if (live.length === 0) return;
     const conflicts = await Promise.all(this.#smIds().map((smId) => this.#survey.lastingConflicts(smId)));
-    await this.#context.groups.at(0)?.requireClusterVersion('comparing slots', options);
+    await this.#context.groups.at(0)?.requireClusterVersion(2, 'comparing slots', options);
     await Promise.all(
       live.map(({ groupIdx, gid, table }) =>
         this.#context.directory.compared(

@@ -88,7 +88,7 @@ export class SlotRequests {
     this.#checkCode();
     if (!asksMembers) return;
     const left = timeLeft(clock, options);
-    await group.requireClusterVersion('moving a slot', left());
+    await group.requireClusterVersion(2, 'moving a slot', left());
     const { groupIdx } = group;
     const others = group.members.filter(({ nodeId }) => nodeId !== self && peers.liveness.isUp(nodeId));
     const request = { kind: 'slotCheck', groupIdx, smId, asksMembers: false, reachesBytes: true } as const;
@@ -112,7 +112,7 @@ export class SlotRequests {
     const left = timeLeft(this.#context.clock, options);
     this.#checkCode();
     checkPlace(this.#machine, group.groupIdx, { slot, epoch: 1 });
-    await group.requireClusterVersion('moving a slot', left());
+    await group.requireClusterVersion(2, 'moving a slot', left());
     // All other steps end a move, and most of them free space.
     const needsRoom = row.state === 'arriving' && row.isCopied !== true;
     const refusal = group.refusal(true) ?? (needsRoom ? group.spaceRefusal(SLOTS_SM_ID, page) : undefined);

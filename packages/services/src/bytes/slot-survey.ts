@@ -126,7 +126,7 @@ export class SlotSurvey {
     const { clock, directory, groups } = this.#context;
     const [first, options] = [groups.at(0), { timeoutMs: UNMARKED_MS }];
     if (first?.view.configuration.formerEras === undefined) return;
-    await first.requireClusterVersion('comparing slots', options);
+    await first.requireClusterVersion(2, 'comparing slots', options);
     const marked = new Set([0, ...this.#marked()]);
     const mark = async (groupIdx: number): Promise<void> => {
       const answer = await persist(clock, options, 'the group has not answered', (left) =>
@@ -193,7 +193,7 @@ export class SlotSurvey {
     const { directory, groups } = this.#context;
     for (const { groupIdx, gid, disputed } of all) {
       if (!disputed.some(isOver)) continue;
-      await groups.at(0)?.requireClusterVersion('assigning a slot', left());
+      await groups.at(0)?.requireClusterVersion(2, 'assigning a slot', left());
       await directory.compared({ groupIdx, gid, disputed: disputed.filter((each) => !isOver(each)) }, left());
     }
   }

@@ -22,7 +22,7 @@ export class EntryStore extends JournaledStore {
   /** The rows of `KEY_BYTES` that this entry has put. */
   #counters: Map<string, unknown> | undefined;
 
-  constructor(database: MachineDatabase, entry: Uint8Array, clusterVersion?: 1) {
+  constructor(database: MachineDatabase, entry: Uint8Array, clusterVersion?: 1 | 2) {
     super(database);
     this.#holdsCounters = clusterVersion !== 1;
     this.#isPurge = kindOf(entry) === 'purge';

@@ -20,7 +20,7 @@ export interface ExecutedOperation extends Place {
   readonly result: string;
   readonly nowMs: number;
   /** As in `ExecuteContext`. */
-  readonly clusterVersion?: 1;
+  readonly clusterVersion?: 1 | 2;
   /** Hash of the machine's state after the operation; '' if it is not known. */
   readonly state: string;
   /** The machine that executed the operation, if there may be several. */
