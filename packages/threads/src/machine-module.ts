@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SMFac, StateMachine, type GaiosError } from '@gaios/sm-base';
-import { invalidOptions, OLD_VALUE } from '@gaios/sm-base/internal';
+import { invalidOptions, RUNS_ON_THREADS } from '@gaios/sm-base/internal';
 
 interface Given {
   readonly directory: string;
@@ -31,15 +31,6 @@ export const isMachineClass = (value: unknown): value is new (given: object) => 
   return base?.name === StateMachine.name || isMachineClass(base);
 };
 
-export const asBuffer = (value: Uint8Array): Buffer =>
-  Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-
-/** A machine of this module gets old values as Buffers wherever it runs: on a thread, in a test, or in a replay of the log. */
-const takingOldValues = (machine: StateMachine): StateMachine => {
-  Reflect.defineProperty(machine, OLD_VALUE, { value: asBuffer, configurable: true });
-  return machine;
-};
-
 /** Rejects with what the module throws, or with INVALID_OPTIONS. The returned function throws INVALID_OPTIONS, and what a constructor throws. */
 export const importMachines = async (url: string, options: unknown): Promise<MakeMachines> => {
   const refusal = (problem: string): GaiosError =>
@@ -57,7 +48,10 @@ export const importMachines = async (url: string, options: unknown): Promise<Mak
     const machine = new Class({ directory, kind, options });
     if (machine.needCallBeforePropose)
       throw refusal(`exports ${Class.name}, but beforePropose cannot be called on a thread`);
-    if ((machine.smId as number | undefined) !== undefined) return [takingOldValues(machine)];
+    if ((machine.smId as number | undefined) !== undefined) {
+      Reflect.defineProperty(machine, RUNS_ON_THREADS, { value: true, configurable: true });
+      return [machine];
+    }
     // A class without an id that other exported classes extend is their abstract base.
     if (classes.some((other) => other.prototype instanceof Class)) return [];
     // `SMFac` explains why a `static smId` is not enough.

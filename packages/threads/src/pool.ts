@@ -20,8 +20,6 @@ const HELD =
   'its machines cannot be started again, because their thread is stuck in native code, such as a transaction of a store. If that does not end, kill the process and start it again';
 const CTX_LEFT_OUT =
   'an operation is executed without its SMCtx, because only plain data can pass to a thread';
-const OLD_VALUES =
-  'a machine on a thread gets the values from before the upgrade to 0.12.0 as Buffers, and all later ones as plain Uint8Arrays. If your code calls a method of Buffer on a value, such as toString(), deploy it with Buffer.from(value) before you upgrade the last node (docs/threads.md)';
 
 export interface ThreadPoolParts {
   readonly threads: NonNullable<EngineOptions['threads']>;
@@ -84,9 +82,8 @@ export class ThreadPool {
     const incarnation = this.#incarnationOf(groupIdx, kind, life);
     const thread = (): Thread => this.#threadOf(groupIdx);
     const ctxLeftOut = (): void => this.#warnOnce(CTX_LEFT_OUT);
-    const tookOldValue = (): void => this.#warnOnce(OLD_VALUES);
     return this.#description.shapes.map(
-      (shape) => new ThreadMachine({ incarnation, shape, thread, ctxLeftOut, tookOldValue }),
+      (shape) => new ThreadMachine({ incarnation, shape, thread, ctxLeftOut }),
     );
   }
 

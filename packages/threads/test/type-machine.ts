@@ -7,7 +7,7 @@ export class Types extends StateMachine {
   readonly types: string[] = [];
 
   override [CHECK_VALUE](value: Uint8Array) {
-    return Buffer.isBuffer(value) ? 'it is a Buffer' : undefined;
+    return Buffer.isBuffer(value) ? undefined : 'it is no Buffer';
   }
   execute(value: Uint8Array) {
     this.types.push(value.constructor.name);

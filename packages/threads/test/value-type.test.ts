@@ -1,8 +1,8 @@
-/** A value is a plain Uint8Array on a thread, too. Entries of cluster version 1 stay the Buffers that they were there. */
+/** A value is a Buffer, on a thread and elsewhere. Entries of older cluster versions keep the type that they had. */
 
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { speakAsLastRelease } from '../../../verify/src/harness/last-release.ts';
+import { keepClusterVersion, speakAsLastRelease } from '../../../verify/src/harness/last-release.ts';
 import { packBatch, unpackBatch } from '../src/messages.ts';
 import { Types } from './type-machine.ts';
 
@@ -15,7 +15,11 @@ test.each([
   const cluster = new TestCluster(options);
   let isOld = true;
   speakAsLastRelease(cluster.network, (nodeId) => isOld && nodeId === 3);
+  const upgrade = keepClusterVersion(1);
   await cluster.startAll();
+  await cluster.complete(cluster.node(1).propose(0, Buffer.from('oldest'), 1));
+  upgrade();
+  await cluster.advance(10_000);
   await cluster.complete(cluster.node(1).propose(0, Buffer.from('old'), 1));
   isOld = false;
   await cluster.restart(3);
@@ -23,7 +27,7 @@ test.each([
   await cluster.complete(cluster.node(1).stateMachine(1, { groupIdx: 0 }).propose(Buffer.from('new')));
   await cluster.restart(2);
   for (const node of cluster.nodes)
-    expect((await cluster.complete(node.read(0, 1))).result).toEqual([old, 'Uint8Array']);
+    expect((await cluster.complete(node.read(0, 1))).result).toEqual([old, 'Uint8Array', 'Buffer']);
   await cluster.close();
 });
 
@@ -33,9 +37,9 @@ test('each value of a batch crosses with its type', () => {
   expect(unpackBatch(packBatch(values, contexts, new Map()), 0, 1).values).toStrictEqual(values);
 });
 
-test('a machine on a thread learns which operations are of cluster version 1', () => {
+test('a machine on a thread learns which operations are of an old cluster version', () => {
   const at = { groupIdx: 0, instanceId: 1, batchIndex: 0, nowMs: 1, version: 1 };
-  const contexts = [{ ...at, clusterVersion: 1 }, at];
-  const packed = packBatch([Uint8Array.of(1), Uint8Array.of(2)], contexts, new Map());
+  const contexts = [{ ...at, clusterVersion: 1 }, { ...at, clusterVersion: 2, slot: 5 }, at];
+  const packed = packBatch([Uint8Array.of(1), Uint8Array.of(2), Uint8Array.of(3)], contexts, new Map());
   expect(unpackBatch(packed, 0, 1).contexts).toEqual(contexts);
 });

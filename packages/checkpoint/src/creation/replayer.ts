@@ -5,7 +5,8 @@
  */
 
 import { GaiosError, type LogRecord, type StateMachine } from '@gaios/sm-base';
-import { contextOf, valueFor } from '@gaios/sm-base/internal';
+import { contextOf } from '@gaios/sm-base/internal';
+import { valueFor } from './value-type.ts';
 import { instanceOf } from './machine-results.ts';
 import { Alarm, sleep, type Time } from '../base/time.ts';
 

@@ -12,6 +12,7 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import {
+  markThrown,
   isThenable,
   isTyped,
   STATIC_VERSION,
@@ -20,7 +21,8 @@ import {
   type Asked,
 } from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
-import { plainCopy } from '../util/plain-copy.ts';
+import { asBuffer } from '@gaios/checkpoint/internal';
+import { copyOfResult } from '../util/plain-copy.ts';
 import { abandon } from './hooks.ts';
 
 /**
@@ -72,12 +74,21 @@ export const watchLoss = (machine: object, onLoss: () => void): void =>
 
 /**
  * What a caller in this process gets of a result. Call it before the machine runs again. The replies of a typed machine are
- * encoded, and results from a thread are copies already.
+ * encoded, and results from a thread are copies already. Returns an `Uncopyable` if the caller must not get the result.
  */
 export const resultForCaller = (machine: StateMachine | undefined, result: unknown): unknown => {
   if (typeof result !== 'object' || machine === undefined || machine.smId >= RESERVED_SM_ID) return result;
-  return isTyped(machine) || isOnThread(machine) ? result : plainCopy(result);
+  return isTyped(machine) || isOnThread(machine) ? result : copyOfResult(result);
 };
+
+/**
+ * Notes that a machine has thrown an error, so that the status hides its text. A typed machine wraps what the user's code
+ * throws, and the errors of a thread are noted when they arrive. All their other errors are in Gaios's own words.
+ */
+export const thrownBy = (machine: StateMachine | undefined, error: unknown): unknown =>
+  machine === undefined || machine.smId >= RESERVED_SM_ID || isTyped(machine) || isOnThread(machine)
+    ? error
+    : markThrown(error);
 
 /** The key of the method by which a `SqliteStateMachine` on a thread hashes the rows in the folder of a checkpoint. */
 export const HASH_CHECKPOINT: unique symbol = Symbol('hashCheckpoint');
@@ -170,7 +181,7 @@ export const refusalOf = (
   value: Uint8Array,
 ): string | undefined | Promise<string | undefined> => {
   try {
-    const answer = machine[CHECK_VALUE]?.(value);
+    const answer = machine[CHECK_VALUE]?.(asBuffer(value));
     return isThenable(answer) ? Promise.resolve(answer).then(reasonIn, reasonOf) : reasonIn(answer);
   } catch (error) {
     return reasonOf(error);

@@ -4,6 +4,7 @@
  */
 
 import { CLOSE_GROUP, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
+import { thrownBy } from '../api/machine-results.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { CheckpointedGroup } from './types.ts';
 
@@ -40,7 +41,11 @@ export class MachineLifecycle {
   async #open(): Promise<void> {
     const { groupIdx, executor } = this.group;
     for (const machine of this.#unopened) {
-      await machine[OPEN_GROUP]?.(groupIdx);
+      try {
+        await machine[OPEN_GROUP]?.(groupIdx);
+      } catch (error) {
+        throw thrownBy(machine, error);
+      }
       this.#unopened.delete(machine);
       executor.machineAdded(machine);
     }

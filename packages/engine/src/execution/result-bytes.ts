@@ -45,14 +45,14 @@ const tags = {
 export const encodeResult = (result: unknown): Uint8Array | undefined =>
   encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX));
 
-/** As `encodeResult`, but a text with a lone surrogate is not encoded either, since a repeat would get another text. */
+/** Encodes the result of a request under cluster version 1 or 2. As `encodeResult`, but it refuses a text with a lone surrogate. */
 export const encodeToRemember = (result: unknown): Uint8Array | undefined => {
   const writer = new Writer(RESULT_BYTES_MAX, DEPTH_MAX);
   const bytes = encoded(result, writer);
   return writer.hasChangedText ? undefined : bytes;
 };
 
-/** As `encodeResult`, but it keeps Buffers and lone surrogates. Gaios 0.7.0 cannot read those, so it is only for sessions. */
+/** As `encodeResult`, but it keeps Buffers and lone surrogates. So a repeated request gets what the first one got. */
 export const encodeExactly = (result: unknown): Uint8Array | undefined =>
   encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX, true));
 

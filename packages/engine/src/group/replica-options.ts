@@ -13,6 +13,7 @@ import {
   type Batch,
   type SMFac,
 } from '@gaios/sm-base';
+import { asBuffer } from '@gaios/checkpoint/internal';
 import type { Configuration, LeaseOptions, ProposalRequest, ReplicaOptions, ReplicaPorts } from '@gaios/core';
 import type { LinkedOptions } from '@gaios/core/internal';
 import { encodeMasterRecord } from '@gaios/master';
@@ -112,7 +113,7 @@ const beforePropose = (groupIdx: number, machines: SMFac, telemetry: Telemetry, 
     if (machine?.needCallBeforePropose !== true || called.has(smId)) return proposal;
     called.add(smId);
     try {
-      const changed = machine.beforePropose?.(groupIdx, payload) ?? payload;
+      const changed = machine.beforePropose?.(groupIdx, asBuffer(payload)) ?? payload;
       // For example a promise. Encoded, it would become another value, or stop each leader in turn.
       if (!isBytes(changed)) {
         abandon(changed);

@@ -13,7 +13,7 @@ import {
   type StateContext,
   type StateMachine,
 } from '@gaios/sm-base';
-import { checkpointInstanceOf, classInWords, watchLoss } from '../api/machine-results.ts';
+import { thrownBy, checkpointInstanceOf, classInWords, watchLoss } from '../api/machine-results.ts';
 import type { GroupCheckpoints } from '../checkpoints/group-checkpoints.ts';
 import type { CheckpointedGroup } from '../checkpoints/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -173,7 +173,8 @@ export class MachineRestarts implements Rebuilder {
     const facts = { groupIdx: group.groupIdx, smId: machine.smId };
     if (this.#isOver) return;
     // No attempt would find the values that the log lacks.
-    if (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED') return group.stop(error);
+    if (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED')
+      return group.stop(thrownBy(machine, error));
     this.#lost.add(machine);
     node.telemetry.log('error', 'a machine could not be started again; the node keeps trying', {
       error,

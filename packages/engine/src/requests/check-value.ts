@@ -20,11 +20,9 @@ export interface ValueCheck extends Pick<Limits, 'timeoutMs' | 'signal'> {
  */
 export const checkValue = (
   machine: StateMachine,
-  given: Uint8Array,
+  value: Uint8Array,
   { groupIdx, clock, timeoutMs, signal }: ValueCheck,
 ): Promise<void> | undefined => {
-  // The value of a handle may be a Buffer, and the check must see the same type as `execute`.
-  const value = new Uint8Array(given.buffer, given.byteOffset, given.length);
   const facts = { groupIdx, smId: machine.smId };
   const refuse = (why: string | undefined): undefined => {
     if (why === undefined) return undefined;

@@ -4,7 +4,8 @@
  * and the error for a caller in the same process, have that text.
  */
 
-import { GaiosError, InvariantViolation, printable, type ErrorCode } from '@gaios/sm-base';
+import { errorCodes, GaiosError, InvariantViolation, printable, type ErrorCode } from '@gaios/sm-base';
+import { isThrownByMachine } from '@gaios/sm-base/internal';
 import { reasonOf } from './errors.ts';
 
 const HIDDEN = "see the node's log for the error";
@@ -21,6 +22,8 @@ const QUOTING: readonly ErrorCode[] = [
 ];
 /** Their `cause` may be what a state machine has thrown. */
 const WRAPPING = /^(MACHINE_\w+_FAILED|GROUP_ST|CHECKPOINT_FAILED|STORAGE_DAMAGED|UNAVAILABLE)/;
+/** Their `cause` is what a state machine has thrown, also if it is a `GaiosError`. */
+const WRAPPING_THROWN = /^(MACHINE_\w+_FAILED|CHECKPOINT_FAILED)/;
 /** An error that has come from another node has lost its `cause`. */
 const THROWN_TEXT = /(made no checkpoint|cannot (?:execute|load the checkpoint of) instance \d+): .*/s;
 
@@ -33,10 +36,24 @@ const CAUSES_MAX = 8;
 /** For an error that is not one of Gaios. */
 const ofForeign = (error: unknown): string => {
   const reason = reasonOf(error);
-  const code: unknown = error instanceof Error && Object.getOwnPropertyDescriptor(error, 'code')?.value;
+  const code = codeOf(error);
   if (reason === STACK_OVERFLOW || error instanceof InvariantViolation) return reason;
-  if (typeof code !== 'string' || !SYSTEM_CODE.test(code)) return HIDDEN;
+  if (!SYSTEM_CODE.test(code)) return HIDDEN;
   return DISK_CODE.test(code) ? reason : `${code}; ${HIDDEN}`;
+};
+
+/** For what a state machine has thrown. It shows only texts that are fixed, since the machine chooses even the class and the code. */
+const ofThrown = (error: unknown): string => {
+  if (reasonOf(error) === STACK_OVERFLOW) return STACK_OVERFLOW;
+  const code = codeOf(error);
+  if (error instanceof GaiosError && Object.hasOwn(errorCodes, code))
+    return `${errorCodes[error.code]} (${code}); ${HIDDEN}`;
+  return SYSTEM_CODE.test(code) ? `${code}; ${HIDDEN}` : HIDDEN;
+};
+
+const codeOf = (error: unknown): string => {
+  const code: unknown = error instanceof Error && Object.getOwnPropertyDescriptor(error, 'code')?.value;
+  return typeof code === 'string' ? code : '';
 };
 
 /** Where a message quotes a text. A short text may also occur within our own words. */
@@ -49,12 +66,14 @@ const placeOf = (text: string, message: string): number => {
 
 /** Like `reasonOf`, but without the text that a state machine has thrown. */
 export const reasonWithoutValues = (error: unknown, depth = 0): string => {
+  if (isThrownByMachine(error)) return ofThrown(error);
   if (!(error instanceof GaiosError)) return ofForeign(error);
   const { code, message, cause } = error;
   if (QUOTING.includes(code) || depth === CAUSES_MAX) return `${code}; ${HIDDEN}`;
   if (cause === undefined) return message.replace(THROWN_TEXT, `$1: ${HIDDEN}`);
-  if (!(cause instanceof GaiosError) && !WRAPPING.test(code)) return message;
-  const [quoted, shown] = [reasonOf(cause), reasonWithoutValues(cause, depth + 1)];
+  if (!(cause instanceof GaiosError) && !WRAPPING.test(code) && !isThrownByMachine(cause)) return message;
+  const quoted = reasonOf(cause);
+  const shown = WRAPPING_THROWN.test(code) ? ofThrown(cause) : reasonWithoutValues(cause, depth + 1);
   if (quoted === shown) return message;
   const text = [quoted, printable(quoted)].find((each) => each !== '' && message.includes(each));
   if (text === undefined) return message.replace(THROWN_TEXT, `$1: ${HIDDEN}`);

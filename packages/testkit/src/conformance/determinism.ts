@@ -120,10 +120,10 @@ const execute = async (
   context: ExecuteContext,
   operation: number,
 ): Promise<Seen> => {
-  const bytes = Uint8Array.from(value);
+  const bytes = Buffer.from(value);
   try {
     const result = await machine.execute(bytes, context);
-    if (!isDeepStrictEqual(bytes, Uint8Array.from(value))) {
+    if (!isDeepStrictEqual(bytes, Buffer.from(value))) {
       throw refusal({ operation, reason: 'value-changed' });
     }
     const at = { version: versionOf(machine) };

@@ -81,7 +81,6 @@ export function stateMachineConformance(
     });
     test('gives the same results and state in batches as one by one', batchesAreAlike);
     test('replays to the same results and the same state', replayIsAlike);
-    test('warns if a Buffer gives other results than a Uint8Array', buffersAreAlike);
     test('returns plain data', resultsArePlain);
     test('answers queries without changing anything', queriesChangeNothing);
     test('builds a checkpoint by replay without touching the active state', checkpointReplayIsApart);
@@ -145,7 +144,7 @@ class Suite {
 
   /** A copy, so that no machine shares bytes with another. */
   valueAt(operation: number): Uint8Array {
-    return Uint8Array.from(this.fixture.operations[operation] ?? []);
+    return Buffer.from(this.fixture.operations[operation] ?? []);
   }
 }
 
@@ -161,8 +160,8 @@ interface Look {
 /** What a caller gets of a result, which may be a part of the state. */
 const received = async (call: () => unknown): Promise<unknown> => {
   // Imported here, because packages below the engine import other parts of the testkit for their own tests.
-  const { plainCopy } = await import('@gaios/engine/internal');
-  return plainCopy(await call());
+  const { copyOfResult } = await import('@gaios/engine/internal');
+  return copyOfResult(await call());
 };
 
 const lookAt = async (machine: StateMachine, fixture: StateMachineFixture): Promise<Look> => {
@@ -228,30 +227,6 @@ async function replayIsAlike(suite: Suite): Promise<void> {
   assert.deepEqual(await suite.execute(second), results, 'the results differ');
   await assertAlike(second, first, suite);
   assert.deepEqual(await hashOf(first), await hashOf(first), 'a second hash of one state differs');
-}
-
-/** Only a warning, since only a machine on a thread gets Buffers, and only for entries of cluster version 1. */
-async function buffersAreAlike(suite: Suite): Promise<void> {
-  const [plain, threaded] = [await suite.make(), await suite.make()];
-  const expected = await suite.execute(plain);
-  const seen = await lookAt(plain, suite.fixture);
-  try {
-    const results: unknown[] = [];
-    for (const at of expected.keys())
-      results.push(
-        await received(() => threaded.execute(Buffer.from(suite.valueAt(at)), contextFor(threaded, at))),
-      );
-    const { encodeResult } = await import('gaios');
-    // As bytes, a Buffer within a result is equal to a Uint8Array.
-    assert.deepEqual(
-      encodeResult([results, await lookAt(threaded, suite.fixture)]),
-      encodeResult([expected, seen]),
-    );
-  } catch {
-    process.emitWarning(
-      `State machine ${plain.smId} behaves differently if its value is a Buffer, as the values from before 0.12.0 are on a thread. If it runs on threads, use Buffer.from(value) (docs/threads.md)`,
-    );
-  }
 }
 
 async function resultsArePlain(suite: Suite): Promise<void> {
@@ -447,7 +422,7 @@ async function instanceInPart(suite: Suite): Promise<void> {
 
   const goOn = async (machine: StateMachine, from: number): Promise<void> => {
     await suite.execute(machine, from, whole);
-    for (const [i, value] of values.entries()) await machine.execute(Uint8Array.from(value), contexts[i]!);
+    for (const [i, value] of values.entries()) await machine.execute(Buffer.from(value), contexts[i]!);
   };
   await goOn(plain, 0);
   await goOn(donor, donor.getCheckpointInstanceId(GROUP));

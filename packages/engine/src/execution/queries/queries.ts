@@ -1,10 +1,11 @@
 /** The reads of one group that are ready to run. The executor runs them when no instance is half executed. */
 
-import type { QueryContext, SlotPlace, SMFac } from '@gaios/sm-base';
+import { GaiosError, type QueryContext, type SlotPlace, type SMFac } from '@gaios/sm-base';
 import { isThenable, whileReadable } from '@gaios/sm-base/internal';
 import { isOnThread, resultForCaller } from '../../api/machine-results.ts';
 import { QueryWindow } from './query-window.ts';
 import type { StallPoint } from '../stalls.ts';
+import { Uncopyable } from '../../util/plain-copy.ts';
 import { Queue } from '../../util/queue.ts';
 import type { TimeSlice } from '../../util/time-slice.ts';
 
@@ -106,7 +107,7 @@ export class Queries {
     } catch (error) {
       return query.fail(error);
     }
-    if (!isThenable(result)) return query.answer(instanceId, resultForCaller(machine, result));
+    if (!isThenable(result)) return answer(query, instanceId, resultForCaller(machine, result));
     void this.#await(query, instanceId, isOnThread(machine) ? this.#inWindow(result, slice) : result);
   }
 
@@ -126,7 +127,7 @@ export class Queries {
     this.#underWay ??= new Set();
     this.#underWay.add(point);
     try {
-      query.answer(instanceId, resultForCaller(this.#machines.get(query.smId), await result));
+      answer(query, instanceId, resultForCaller(this.#machines.get(query.smId), await result));
     } catch (error) {
       query.fail(error);
     }
@@ -135,3 +136,8 @@ export class Queries {
     this.#ended();
   }
 }
+
+const answer = (query: Query, instanceId: number, result: unknown): void => {
+  if (!(result instanceof Uncopyable)) return query.answer(instanceId, result);
+  query.fail(new GaiosError('RESULT_LOST', result.detail, { facts: { smId: query.smId } }));
+};
