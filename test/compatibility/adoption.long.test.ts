@@ -1,4 +1,4 @@
-/** A cluster of 0.11.0 with a chain of three classes adopts releases under load, and then drops the chain. */
+/** A cluster of 0.12.0 with a chain of three classes adopts releases under load, and then drops the chain. */
 
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
@@ -46,8 +46,8 @@ const chain = (length: number): string => {
   return [IMPORTS, ...[1, 2, 3].slice(0, length).map(linked), exported(length)].join('\n');
 };
 
-test('three classes of 0.11.0, one deployment of the same classes, and one of an edit without them', async () => {
-  const checkout = await buildRelease(COMMITS['0.11.0']);
+test('three classes of 0.12.0, one deployment of the same classes, and one of an edit without them', async () => {
+  const checkout = await buildRelease(COMMITS['0.12.0']);
   const old = (length: number) => ({
     checkout,
     module: writeProject(join(directory, `chain-${length}`), chain(length), {

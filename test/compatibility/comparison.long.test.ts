@@ -15,15 +15,12 @@ afterEach(async () => {
 });
 
 needs('git')(
-  'a cluster of 0.11.0 with audits upgrades under load, and no node reports a difference',
+  'a cluster of 0.12.0 upgrades under load, and no node reports a difference',
   async () => {
     const tuning = { ...EAGER_CLEANING, compareIntervalMs: 100 };
-    const release = await buildRelease(COMMITS['0.11.0']);
-    const cluster = await Cluster.start(directory, release, undefined, {
-      tuning: { ...tuning, auditInterval: 5 },
-    });
+    const release = await buildRelease(COMMITS['0.12.0']);
+    const cluster = await Cluster.start(directory, release, undefined, { tuning });
     const lists = (writers = new ListWriters(cluster, 5));
-    cluster.options = { tuning };
     for (const nodeId of NODES) {
       await replace(cluster, nodeId, thisCheckout, () => lists.progress());
       cluster.expectNoFaults();

@@ -1,4 +1,4 @@
-/** Listens to the peers of a cluster of 0.11.0 while it is upgraded node by node under load. */
+/** Listens to the peers of a cluster of 0.12.0 while it is upgraded node by node under load. */
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,9 +7,8 @@ import { directory } from '@gaios/test-harness/temporary-folder';
 import { Wiretap } from '@gaios/test-harness/wiretap';
 import { needs } from '../support/needs.ts';
 import { freePort } from '../support/ports.ts';
-import { SECRET } from './ledgers-service.ts';
 import { ListWriters } from './list-writers.ts';
-import { killAll, Service, thisCheckout, until } from './processes.ts';
+import { killAll, thisCheckout, until } from './processes.ts';
 import { buildRelease, COMMITS } from './release.ts';
 import { Cluster, GROUPS, NODES, replace } from './rolling.ts';
 
@@ -39,53 +38,32 @@ class TappedCluster extends Cluster {
 }
 
 const heard = () => Buffer.concat([...taps.values()].map(({ tap }) => tap.bytes));
-const forget = () => taps.forEach(({ tap }) => tap.forget());
 
 for (const [name, options] of Object.entries({ 'a secret': {}, 'no secret': { secret: undefined } }))
   needs('git')(
-    `a cluster of 0.11.0 with ${name} is upgraded under load, and then no value can be read between its nodes`,
+    `a cluster of 0.12.0 with ${name} is upgraded under load, and no value can be read between its nodes`,
     async () => {
-      const release = await buildRelease(COMMITS['0.11.0']);
+      const release = await buildRelease(COMMITS['0.12.0']);
       const folder = mkdtempSync(join(directory, 'cluster-'));
       const cluster = await TappedCluster.start(folder, release, undefined, options);
       writers = new ListWriters(cluster, 3);
       const progress = () => writers.progress();
       await progress();
-      expect(heard().includes(VALUE)).toBe(true);
 
       for (const nodeId of NODES) await replace(cluster, nodeId, thisCheckout, progress);
       await until('the upgrade is finished', async () =>
         (await cluster.ask('status')).every(({ groups }) =>
-          groups.every((each) => each.clusterVersion === 2),
+          groups.every((each) => each.clusterVersion === 3),
         ),
       );
 
       // Node 1 gets a checkpoint of each group.
-      forget();
       await replace(cluster, 1, thisCheckout, progress);
       await writers.finish();
       cluster.expectNoFaults();
       expect(heard().length).toBeGreaterThan(GROUPS.length * 4096);
       // Plain text begins with this request. Checkpoints are compressed, so a value in them would not show.
       expect([VALUE, 'GET /gaios'].filter((text) => heard().includes(text))).toEqual([]);
-
-      // An empty node of 0.11.0 takes the place of node 3.
-      await cluster.stop(3, 'close');
-      const old = await Service.start(release, {
-        secret: SECRET,
-        ...options,
-        nodeId: 3,
-        nodes: NODES.map((nodeId) => ({ nodeId, address: cluster.peers[nodeId - 1] })),
-        groupCount: 2,
-        listenAddress: taps.get(3).listenAddress,
-        dataDir: join(folder, 'old'),
-      });
-      await until('both nodes refuse it', async () =>
-        (await old.call('status')).peers.every(({ reason }) =>
-          reason?.includes('admits no peer in plain text'),
-        ),
-      );
-      expect(heard().includes(VALUE)).toBe(false);
     },
     600_000,
   );

@@ -1,4 +1,4 @@
-/** The engine template, as 0.11.0 writes it, follows docs/upgrading.md under load. */
+/** The engine template, as 0.12.0 writes it, follows docs/upgrading.md under load. */
 
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -83,11 +83,11 @@ class Balancer {
 }
 
 needs('git')(
-  'a cluster of 0.11.0 that runs the engine template upgrades node by node, and every call is executed once',
+  'a cluster of 0.12.0 that runs the engine template upgrades node by node, and every call is executed once',
   async () => {
-    const release = await buildRelease(COMMITS['0.11.0']);
+    const release = await buildRelease(COMMITS['0.12.0']);
     const [before, after] = ['before', 'after'].map((name) => join(directory, name));
-    await gaios(release, 'init', before, '--template', 'engine', '--gaios', '0.11.0');
+    await gaios(release, 'init', before, '--template', 'engine', '--gaios', '0.12.0');
     cpSync(before, after, { recursive: true });
     symlinkSync(join(release, 'packages/cli/node_modules'), join(before, 'node_modules'));
     symlinkSync(join(thisCheckout, 'packages/cli/node_modules'), join(after, 'node_modules'));
@@ -154,13 +154,13 @@ needs('git')(
       await progress();
       await replace(1, thisCheckout);
       await replace(2, thisCheckout);
-      await expectVersion(1, [1, 2]);
-      // Node 3 still runs 0.11.0, so the way back is open. Node 1 takes it with its new checkpoints and its log.
+      await expectVersion(2, [1, 2]);
+      // Node 3 still runs 0.12.0, so the way back is open. Node 1 takes it with its new checkpoints and its log.
       await replace(1, release);
       await replace(3, thisCheckout);
-      await expectVersion(1, [2, 3]);
+      await expectVersion(2, [2, 3]);
       await replace(1, thisCheckout);
-      await expectVersion(2, [1, 2, 3]);
+      await expectVersion(3, [1, 2, 3]);
       await progress();
     } finally {
       await Promise.all([balancer.stop(), ...clients.map((each) => each.call('stop'))]);

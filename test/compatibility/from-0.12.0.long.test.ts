@@ -31,13 +31,12 @@ const withAgreedSql = (source) =>
   );
 
 let projects = 0;
-const code = (checkout, edits, env = {}) => {
+const code = (checkout, edits) => {
   const source = withAgreedSql(shop(edits)) + NESTER;
   const module = writeProject(join(directory, `project-${++projects}`), source, { checkout });
   appendFileSync(module, "export { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';");
-  return { checkout, env, module };
+  return { checkout, env: {}, module };
 };
-const HELD = { GAIOS_HOLD_UPGRADES: 'true' };
 
 /** On a busy computer, a node may count as down for a moment. The command then changes nothing, and says to repeat it. */
 const skip = async (served) => {
@@ -81,20 +80,13 @@ const expectRecipesWhole = async (clients) => {
   expect(new Set(tokens).size).toBe(tokens.length);
 };
 
-const untilRecipes = (served, versions) =>
-  served.untilStatus(`the recipes have the versions ${versions}`, ({ groups }) => {
-    const recipes = groups[0].machines.filter(({ smId }) => smId > 99_000_000);
-    return recipes.map(({ version = 1 }) => version).join() === versions.join();
-  });
-
 needs('git')(
-  'a cluster of 0.11.0 goes back while one of its nodes remains, and then to this build with a migration',
+  'a cluster of 0.12.0 goes back while one of its nodes remains, and then to this build with a migration',
   async () => {
-    const release = await buildRelease(COMMITS['0.11.0']);
+    const release = await buildRelease(COMMITS['0.12.0']);
     const served = await Served.in(join(directory, 'cluster'));
     const wipe = (nodeId) => () => rmSync(served.dataDir(nodeId), { recursive: true });
-    // Under `holdUpgrades`, 0.11.0 begins the recipes at version 1. The locks and the map stay there.
-    await served.startAll(code(release, {}, HELD));
+    await served.startAll(code(release, {}));
     const client = await served.connect();
     const load = new Load(client);
     const recipesClients = [await startRecipesClient(served, release, 'old')];
@@ -115,17 +107,16 @@ needs('git')(
       const second = { extra: 1, hasField: true };
       await served.roll(code(release, second));
       await served.untilVersion(2);
-      await served.admin(['machine', 'upgrade', 'queues']);
-      await untilRecipes(served, [1, 2, 1]);
       await load.throughStall(() => skipOverflow(served, client));
 
       // Node 1 replays the skip, and node 2 needs checkpoints. Each build directs a purge of the other.
       const upgraded = code(THIS_CHECKOUT, second);
       await served.restart(1, upgraded);
-      await untilRecipes(served, [2, 2, 2]);
       await purge(1);
       await served.restart(2, upgraded, wipe(2));
       await purge(3);
+      // A backup works while the upgrade is not finished.
+      await served.admin(['backup', '--to', join(directory, 'backup')]);
       await load.throughStall(() => skipOverflow(served, client));
 
       // Node 3 has kept the way back open. The old build gets the checkpoints of the new one, and opens its folders.

@@ -1,4 +1,4 @@
-/** Rollouts without disks between 0.11.0 and this build, under load. */
+/** Rollouts without disks between 0.12.0 and this build, under load. */
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,9 +21,9 @@ afterAll(() => {
 });
 
 needs('git')(
-  'a cluster of 0.11.0 goes back while one of its nodes remains, and then to this build, and no call fails',
+  'a cluster of 0.12.0 goes back while one of its nodes remains, and then to this build, and no call fails',
   async () => {
-    const release = await buildRelease(COMMITS['0.11.0']);
+    const release = await buildRelease(COMMITS['0.12.0']);
     const port = await freePorts(4);
     const addresses = [0, 1, 2, 3].map((at) => `127.0.0.1:${port + at}`);
     const start = async (checkout) => {
@@ -31,7 +31,6 @@ needs('git')(
       const options = {
         discover: addresses.slice(0, Math.max(3, length + 1)),
         address: addresses[length % 4],
-        // Without it, an empty node does not trust the peers of 0.11.0, which prove nothing.
         secret: SECRET,
         dataDir: join(folder, `${length}`),
       };

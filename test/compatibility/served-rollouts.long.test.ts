@@ -1,4 +1,4 @@
-/** Rollouts without disks of `gaios serve` with `discover` and a secret, between 0.11.0 and this build. The clients stay connected. */
+/** Rollouts without disks of `gaios serve` with `discover` and a secret, between 0.12.0 and this build. The clients stay connected. */
 
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,9 +24,9 @@ const EAGER_CLEANING = {
 };
 
 needs('git')(
-  'empty nodes replace a cluster of 0.11.0, which goes back while one of its nodes remains, and every call is executed once',
+  'empty nodes replace a cluster of 0.12.0, which goes back while one of its nodes remains, and every call is executed once',
   async () => {
-    const release = await buildRelease(COMMITS['0.11.0']);
+    const release = await buildRelease(COMMITS['0.12.0']);
     const [old, upgraded] = [release, THIS_CHECKOUT].map((checkout, at) => {
       const module = writeProject(join(directory, `project-${at}`), shop(), { checkout });
       appendFileSync(module, "export { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';");
@@ -83,7 +83,7 @@ needs('git')(
       await add(upgraded);
       // Three new nodes could take all votes, but the old one keeps the way back open.
       await add(upgraded);
-      await expectVersion(1, running.slice(1));
+      await expectVersion(2, running.slice(1));
       for (let left = 3; left > 0; left--) {
         await remove('SIGTERM', 1);
         if (left > 1) await add(old);
@@ -95,7 +95,7 @@ needs('git')(
         await add(upgraded);
         await remove(signal);
       }
-      await expectVersion(2, running);
+      await expectVersion(3, running);
       await served.admin(['backup', '--to', join(directory, 'backup')], running);
       await add(upgraded);
       await remove();

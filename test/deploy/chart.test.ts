@@ -132,34 +132,29 @@ needs(
   'helm',
   'tar',
   'history',
-)(
-  'the values of an installation of the last release give its manifests, but for one new flag and a token in plain text',
-  () => {
-    const folder = mkdtempSync(join(tmpdir(), 'gaios-chart-'));
-    try {
-      const input = execFileSync('git', ['archive', `${LAST_RELEASE}:deploy/helm/gaios`], { cwd: root });
-      execFileSync('tar', ['-xC', folder], { input });
-      const others =
-        'replicas=5,tls.existingSecret=tls,backups.to=s3://b,s3.existingSecret=s3,s3.region=auto,maintenance={1},networkPolicy.enabled=true,config.tuning.timeoutMs=5s';
-      for (const values of ['replicas=3', others]) {
-        // The chart's own Secret is random.
-        const textOf = (chart: string): string =>
-          helm([
-            'template',
-            'gaios',
-            chart,
-            '--set',
-            `secret.existingSecret=mine,clients.tls.existingSecret=mine,${values}`,
-          ]).replaceAll(/(gaios[-:])\d+\.\d+\.\d+/g, '$1VERSION');
-        const before = textOf(folder).replace('[gaios, serve]', '[gaios, serve, --persistent-data]');
-        const token = / +- name: GAIOS_ADMIN_TOKEN_FILE\n.*\n/g;
-        expect(textOf(CHART)).toBe(values === others ? before : before.replaceAll(token, ''));
-      }
-    } finally {
-      rmSync(folder, { recursive: true });
+)('the values of an installation of the last release give its manifests', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'gaios-chart-'));
+  try {
+    const input = execFileSync('git', ['archive', `${LAST_RELEASE}:deploy/helm/gaios`], { cwd: root });
+    execFileSync('tar', ['-xC', folder], { input });
+    const others =
+      'replicas=5,tls.existingSecret=tls,backups.to=s3://b,s3.existingSecret=s3,s3.region=auto,maintenance={1},networkPolicy.enabled=true,config.tuning.timeoutMs=5s';
+    for (const values of ['replicas=3', others]) {
+      // The chart's own Secret is random.
+      const textOf = (chart: string): string =>
+        helm([
+          'template',
+          'gaios',
+          chart,
+          '--set',
+          `secret.existingSecret=mine,clients.tls.existingSecret=mine,${values}`,
+        ]).replaceAll(/(gaios[-:])\d+\.\d+\.\d+/g, '$1VERSION');
+      expect(textOf(CHART)).toBe(textOf(folder));
     }
-  },
-);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
 
 needs('helm')('the nodes get the public keys, and only the restore gets the private one', () => {
   const keys = AGE_KEYS.map(({ publicKey }) => publicKey).join();

@@ -153,7 +153,7 @@ test('a stack trace names the line of the source', async () => {
 });
 
 needs('git')(
-  'unchanged machines build to the release that the package of 0.11.0 gave, unless it has the adapter for Drizzle',
+  'unchanged machines build to the release that the package of 0.12.0 gave, unless it has the adapter for Drizzle',
   async () => {
     const [, schema, notes] = codeBlocks('docs/drizzle.md', 'ts');
     const hashesIn = async (each: Project): Promise<string[]> => {
@@ -170,7 +170,7 @@ needs('git')(
       );
       return [...printed.matchAll(/"hash": ?"(\w+)"/g)].map(([, hash]) => hash);
     };
-    const before = await hashesIn(await projectWith(await buildRelease(COMMITS['0.11.0']), 'was'));
+    const before = await hashesIn(await projectWith(await buildRelease(COMMITS['0.12.0']), 'was'));
     expect(new Set(before).size).toBe(2);
     // A release has its own copy of the adapter, whose `prepare` is corrected.
     expect((await hashesIn(project)).map((hash, at) => hash === before[at])).toEqual([true, false]);

@@ -5,7 +5,7 @@ export { ABORT_START } from './assembly.ts';
 export { checkStart } from './start/check-start.ts';
 export { nodeLoader } from './release-loader.ts';
 export { examineCheckpoint, restorePorts } from './examine-checkpoint.ts';
-export { systemClock, WATCH_LOSS } from '@gaios/engine/internal';
+export { ClusterVersions, systemClock, WATCH_LOSS } from '@gaios/engine/internal';
 export { ThreadPool, type WorkerData, WorkerSide } from '@gaios/threads/internal';
 export {
   ArchiveReader,

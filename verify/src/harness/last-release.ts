@@ -3,6 +3,7 @@
 import { decodePayload, encodePayload } from '@gaios/proto';
 import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
 import type { MemoryNetwork } from '@gaios/testkit';
+import { ClusterVersions } from 'gaios/internal';
 
 /**
  * Lets the nodes for which `isOld` holds speak the wire version of the last release, so that their groups keep the cluster
@@ -18,4 +19,15 @@ export const speakAsLastRelease = (network: MemoryNetwork, isOld: (nodeId: numbe
     const message = { ...decoded.message, wireVersion: CLUSTER_VERSION - 1 };
     return carry(transport, to, { ...sent, payload: encodePayload({ kind: 'pair', message }) });
   };
+};
+
+/**
+ * Keeps all groups of this thread at an old cluster version, so that a test gets a log as an earlier release wrote it. No
+ * running node can keep a group below the version of the last release. Call the result to let the groups be raised.
+ */
+export const keepClusterVersion = (version: number): (() => void) => {
+  const { prototype } = ClusterVersions;
+  const original = Object.getOwnPropertyDescriptor(prototype, 'commonVersion')!;
+  prototype.commonVersion = () => version;
+  return () => void Object.defineProperty(prototype, 'commonVersion', original);
 };

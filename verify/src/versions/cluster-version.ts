@@ -3,6 +3,7 @@
  * checkers run throughout, so they also cover the entry at which the rules change.
  */
 
+import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
 import { RollingRestarts, violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { runWithOutsiders } from '../sim/run.ts';
 import type { RunOptions, Scenario } from '@gaios/testkit/sim';
@@ -25,7 +26,7 @@ export const runUpgrade = async (
 class Workload extends Tally implements Outsiders {
   readonly #world: World;
   readonly #restarts: RollingRestarts;
-  /** By group: the highest instance that a replica has executed under version 1, and the lowest under version 2. */
+  /** By group: the highest instance that a replica has executed under the old version, and the lowest under the new one. */
   readonly #seen = new Map<number, { old: number; raised: number }>();
 
   readonly phases = [{ name: 'the cluster version must rise', check: 'upgrade', lacks: () => this.#lack() }];
@@ -46,18 +47,21 @@ class Workload extends Tally implements Outsiders {
         if (status === undefined) continue;
         const seen = this.#seen.get(groupIdx) ?? { old: 0, raised: Infinity };
         this.#seen.set(groupIdx, seen);
-        if (status.clusterVersion === 1) seen.old = Math.max(seen.old, status.executedUpTo);
+        if (status.clusterVersion < CLUSTER_VERSION) seen.old = Math.max(seen.old, status.executedUpTo);
         else seen.raised = Math.min(seen.raised, status.executedUpTo);
         if (seen.raised <= seen.old)
           violated(
             'upgrade',
-            `group ${groupIdx} had cluster version 2 at ${seen.raised}, and 1 at ${seen.old}`,
+            `group ${groupIdx} had the new cluster version at ${seen.raised}, and the old one at ${seen.old}`,
           );
-        if (status.clusterVersion === 1) continue;
+        if (status.clusterVersion < CLUSTER_VERSION) continue;
         if (this.#restarts.stageOf(node) === 0) this.count('went back too late');
         const voter = this.#restarts.voterWithout(groupIdx, (stage) => stage > 0);
         if (voter !== undefined && !this.#wasAlone(groupIdx))
-          violated('upgrade', `cluster version 2 is in force, and voter ${voter.nodeId} was never upgraded`);
+          violated(
+            'upgrade',
+            `the new cluster version is in force, and voter ${voter.nodeId} was never upgraded`,
+          );
       }
   }
 
@@ -75,8 +79,11 @@ class Workload extends Tally implements Outsiders {
     if (!this.#restarts.isDone) return 'the upgrade has not finished';
     for (const node of living)
       for (const groupIdx of watcher.logs.keys())
-        if (roster.isMember(node.nodeId, groupIdx) && node.status(groupIdx)?.clusterVersion !== 2)
-          return `group ${groupIdx} has cluster version 1 on node ${node.nodeId}`;
+        if (
+          roster.isMember(node.nodeId, groupIdx) &&
+          node.status(groupIdx)?.clusterVersion !== CLUSTER_VERSION
+        )
+          return `group ${groupIdx} has the old cluster version on node ${node.nodeId}`;
     return undefined;
   }
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { ExecuteContext, QueryContext } from '@gaios/sm-base';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { speakAsLastRelease } from '../harness/last-release.ts';
+import { keepClusterVersion } from '../harness/last-release.ts';
 import { expectEqual } from '../harness/probe.ts';
 
 const ID = 2n ** 53n + 1n;
@@ -30,7 +30,6 @@ class Ids extends SqliteStateMachine<void> {
 const largeIntegers = async (): Promise<void> => {
   const root = mkdtempSync(join(tmpdir(), 'gaios-probe-'));
   const machines: Ids[] = [];
-  let isOld = true;
   const cluster = new TestCluster({
     // Each start gets an empty database, and so executes the whole log.
     stateMachines: () => {
@@ -39,12 +38,12 @@ const largeIntegers = async (): Promise<void> => {
     },
   });
   const propose = (): Promise<unknown> => cluster.complete(cluster.node(1).propose(0, Uint8Array.of(1), 1));
-  speakAsLastRelease(cluster.network, (nodeId) => isOld && nodeId === 3);
+  const upgrade = keepClusterVersion(1);
   try {
     await cluster.startAll();
     await propose();
-    isOld = false;
-    await cluster.until('the upgrade', () => cluster.node(1).status().groups[0]?.clusterVersion === 2);
+    upgrade();
+    await cluster.until('the upgrade', () => cluster.node(1).status().groups[0]?.clusterVersion === 3);
     await propose();
     await cluster.restart(2);
     const expected = [Number(ID), ID].map((id) => `${id},${id}`);
@@ -53,6 +52,7 @@ const largeIntegers = async (): Promise<void> => {
       expectEqual(`the ids on node ${node.nodeId}`, result, expected);
     }
   } finally {
+    upgrade();
     await cluster.close();
     for (const machine of machines) machine.close();
     rmSync(root, { recursive: true, force: true });

@@ -8,7 +8,7 @@ import { SqliteStateMachine, StrictSqliteMachine, type MachineDatabase } from '@
 import type { MemoryNetwork } from '@gaios/testkit';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { isRejection, isRejectionError, reject, StrictMachine } from 'gaios';
-import { speakAsLastRelease } from '../harness/last-release.ts';
+import { keepClusterVersion } from '../harness/last-release.ts';
 import { endOf, expectEqual } from '../harness/probe.ts';
 
 /** The node whose SQLite is another. Its `due` stands for SQL on which the versions disagree. */
@@ -119,9 +119,8 @@ class Till extends StrictMachine {
   });
 }
 
-/** The reply is a part of the state, so it must stay that of the last release until all nodes know the new one. */
+/** The reply is a part of the state, so an entry of cluster version 1 must keep the reply that it had. */
 const thrownRejections = async (): Promise<void> => {
-  let isOld = true;
   const cluster = new TestCluster({ stateMachines: () => [new Till()] });
   const refuse = (): Promise<unknown> =>
     cluster.complete(
@@ -130,18 +129,19 @@ const thrownRejections = async (): Promise<void> => {
         (error) => isRejectionError(error) && 'thrown',
       ),
     );
-  speakAsLastRelease(cluster.network, (nodeId) => isOld && nodeId === 3);
+  const upgrade = keepClusterVersion(1);
   try {
     await cluster.startAll();
     const before = await refuse();
-    isOld = false;
-    await cluster.until('the upgrade', () => cluster.node(1).status().groups[0]?.clusterVersion === 2);
+    upgrade();
+    await cluster.until('the upgrade', () => cluster.node(1).status().groups[0]?.clusterVersion === 3);
     expectEqual(
       'a thrown rejection before and after the upgrade',
       [before, await refuse()],
       ['returned', 'thrown'],
     );
   } finally {
+    upgrade();
     await cluster.close();
   }
 };

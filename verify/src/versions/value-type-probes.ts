@@ -3,7 +3,7 @@
 import { StateMachine } from '@gaios/sm-base';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { ThreadPool } from 'gaios/internal';
-import { speakAsLastRelease } from '../harness/last-release.ts';
+import { keepClusterVersion, speakAsLastRelease } from '../harness/last-release.ts';
 import { expectEqual } from '../harness/probe.ts';
 import { SimulatedWorker } from '../harness/simulated-worker.ts';
 
@@ -34,20 +34,27 @@ const valueTypes = async (): Promise<void> => {
   });
   const propose = (): Promise<unknown> => cluster.complete(cluster.node(1).propose(0, Uint8Array.of(1), 1));
   speakAsLastRelease(cluster.network, (nodeId) => isOld && nodeId === 3);
+  const raisedTo = (version: number): Promise<unknown> =>
+    cluster.until('the upgrade', () => cluster.node(1).status().groups[0]?.clusterVersion === version);
+  const upgrade = keepClusterVersion(1);
   try {
     await cluster.complete(pool.start());
     await cluster.startAll();
     await propose();
-    isOld = false;
-    await cluster.until('the upgrade', () => cluster.node(1).status().groups[0]?.clusterVersion === 2);
+    upgrade();
+    await raisedTo(2);
     await propose();
-    // This node executes both values again.
+    isOld = false;
+    await raisedTo(3);
+    await propose();
+    // This node executes all three values again.
     await cluster.restart(2);
     for (const node of cluster.nodes) {
       const { result } = await cluster.complete(node.read(0, 1, undefined));
-      expectEqual(`the types on node ${node.nodeId}`, result, 'Buffer, Uint8Array');
+      expectEqual(`the types on node ${node.nodeId}`, result, 'Buffer, Uint8Array, Buffer');
     }
   } finally {
+    upgrade();
     await cluster.close();
     await cluster.complete(pool.close());
   }

@@ -50,7 +50,7 @@ export class MomentResponder {
 
   /**
    * Resolves when the group can take a marker without delay, so that no group is held for one that is dead or far behind.
-   * Rejects with NOT_DEPLOYED while a member runs a version that would not hold.
+   * Markers need cluster version 2, to which older data is raised here.
    */
   async prepare(groupIdx: number, given: CheckpointOptions): Promise<Prepared> {
     const { checkpoints, calls, node } = this.#parts;

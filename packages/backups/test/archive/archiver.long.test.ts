@@ -1,7 +1,7 @@
 /** Whole clusters that archive their log, on virtual time, with a destination in memory. */
 
 import { Writable } from 'node:stream';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { TestClusterOptions } from '@gaios/testkit/cluster';
 import { CheckpointCluster, LOG } from '@gaios/test-harness/checkpoint-cluster';
 import { LogArchive } from '../../src/archive/archive.ts';
@@ -9,7 +9,6 @@ import { LogCursor } from '../../src/archive/cursor.ts';
 import { DESTINATION, type GivenDestination, type SeriesEntry } from '../../src/backups/series.ts';
 import { archiveProblems } from '../../../operations/src/health/backups.ts';
 import { summarizeBackups } from '../../../operations/src/console/backups.ts';
-import { PeerLiveness } from '../../../engine/src/peers/liveness.ts';
 import { MemoryStore } from './memory-store.ts';
 
 const SECOND = 1_000;
@@ -308,18 +307,4 @@ test('idle groups are left out of the pieces, but not out of the last one before
   expect((await read(39)).completeMs).toBeGreaterThanOrEqual(doneMs);
   await cluster.stop(cluster.nodes[0].nodeId);
   expect(formats(1)).toEqual([1]);
-});
-
-test('until the upgrade is finished, the scheduled backup fails with that reason, and the log is archived', async () => {
-  const asOld = jest.spyOn(PeerLiveness.prototype, 'wireVersionOf').mockReturnValue(1);
-  const { cluster, entries, write, read } = await start();
-  const last = await write(3);
-  await cluster.advance(5 * SECOND);
-  expect(cluster.node(1).status().backups.failure).toMatch(/^a backup needs Gaios .* Finish the upgrade/);
-  expect([entries.length, (await read()).instanceId >= last]).toEqual([0, true]);
-  const partial = cluster.node(1).backup({ to: new Writable({ write: () => {} }), partial: true });
-  await expect(cluster.complete(partial)).rejects.toMatchObject({ code: 'NOT_DEPLOYED' });
-  asOld.mockRestore();
-  await cluster.advance(330 * SECOND);
-  expect([entries.length, cluster.node(1).status().backups.failure]).toEqual([1, undefined]);
 });

@@ -46,8 +46,8 @@ test('the way back is closed once a group has the new cluster version', () => {
     wayBackText([{ version, groups: inGroups.map((clusterVersion) => ({ clusterVersion })) }] as never);
   const wayBack = `The way back to Gaios ${LAST_RELEASE} is`;
   expect(textFor(LAST_RELEASE, undefined)).toBe('');
-  expect(textFor('0.100.0', 1, 1)).toBe(`${wayBack} open.\n`);
-  expect(textFor('0.100.0', 1, 2)).toBe(`${wayBack} closed.\n`);
+  expect(textFor('0.100.0', 2, 2)).toBe(`${wayBack} open.\n`);
+  expect(textFor('0.100.0', 2, 3)).toBe(`${wayBack} closed.\n`);
 });
 
 test.each([

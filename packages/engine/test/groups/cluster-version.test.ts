@@ -4,7 +4,7 @@ import { expect, jest, test } from '@jest/globals';
 import { decodePayload, encodePayload } from '@gaios/proto';
 import { List, MACHINE } from '@gaios/test-harness/list';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
+import { keepClusterVersion, speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
 import { ClusterVersions } from '../../src/group/cluster-versions.ts';
 import type { Group } from '../../src/group/group.ts';
 
@@ -41,21 +41,35 @@ test.each([1, 3])('a new cluster of %d nodes has the new version from its first 
   await cluster.advance(5000);
   // The second instance is the one by which the leader becomes ready.
   for (const group of cluster.nodes.flatMap((node) => node.status().groups))
-    expect(group).toMatchObject({ clusterVersion: 2, chosenUpTo: 2 });
+    expect(group).toMatchObject({ clusterVersion: 3, chosenUpTo: 2 });
 });
 
 test('a learner that has never come does not hold a new cluster back', async () => {
   const cluster = new TestCluster({ ...OPTIONS, learners: 1 });
   await cluster.complete(Promise.all([1, 2, 3].map((nodeId) => cluster.boot(nodeId))));
   await cluster.advance(5000);
+  expect(versionsOf(cluster)).toEqual([3]);
+});
+
+test('data of cluster version 1 gets the version of the last release, although a member is dead', async () => {
+  const upgrade = keepClusterVersion(1);
+  const cluster = await TestCluster.start({ ...OPTIONS, learners: 1 });
+  await cluster.advance(5000);
+  for (const nodeId of [1, 2, 3, 4]) await cluster.stop(nodeId);
+  upgrade();
+  await cluster.complete(Promise.all([1, 2, 3].map((nodeId) => cluster.boot(nodeId))));
+  await cluster.advance(10_000);
   expect(versionsOf(cluster)).toEqual([2]);
+  await cluster.complete(cluster.boot(4));
+  await cluster.advance(10_000);
+  expect(versionsOf(cluster)).toEqual([3]);
 });
 
 test('the version rises with the last node, and lasts through a checkpoint and a restart', async () => {
   const { cluster, upgrade } = await startMixed([1, 2, 3]);
   for (const nodeId of [1, 2]) await upgrade(nodeId);
   await cluster.advance(10_000);
-  expect(versionsOf(cluster)).toEqual([1]);
+  expect(versionsOf(cluster)).toEqual([2]);
   await expect(requireVersion(cluster)).rejects.toMatchObject({
     code: 'NOT_DEPLOYED',
     outcome: 'not-executed',
@@ -65,15 +79,15 @@ test('the version rises with the last node, and lasts through a checkpoint and a
 
   await cluster.stop(3);
   await cluster.advance(10_000);
-  expect(versionsOf(cluster)).toEqual([1]);
+  expect(versionsOf(cluster)).toEqual([2]);
   await expect(requireVersion(cluster)).rejects.toThrow('node 3 does not answer');
 
   await upgrade(3);
   await cluster.advance(5000);
-  expect(versionsOf(cluster)).toEqual([2]);
+  expect(versionsOf(cluster)).toEqual([3]);
   await cluster.complete(cluster.node(1).checkpoint(1));
   await upgrade(1);
-  expect(versionsOf(cluster)).toEqual([2]);
+  expect(versionsOf(cluster)).toEqual([3]);
 });
 
 test('an old learner keeps the old version, too', async () => {
@@ -81,17 +95,17 @@ test('an old learner keeps the old version, too', async () => {
   await cluster.advance(10_000);
   await cluster.stop(4);
   await cluster.advance(10_000);
-  expect(versionsOf(cluster)).toEqual([1]);
+  expect(versionsOf(cluster)).toEqual([2]);
   await upgrade(4);
   await cluster.advance(5000);
-  expect(versionsOf(cluster)).toEqual([2]);
+  expect(versionsOf(cluster)).toEqual([3]);
 });
 
 test('a call that needs the new version raises it, if it comes right after the last start', async () => {
   const { cluster, upgrade } = await startMixed([3]);
   await upgrade(3);
   await requireVersion(cluster);
-  expect(cluster.node(3).status().groups[1].clusterVersion).toBe(2);
+  expect(cluster.node(3).status().groups[1].clusterVersion).toBe(3);
 });
 
 test('a group that is created while a node is down has the version of its cluster', async () => {
@@ -106,10 +120,10 @@ test('a group that is created while a node is down has the version of its cluste
       .status()
       .groups.find((group) => group.groupIdx === groupIdx)!;
   };
-  expect((await create(2)).clusterVersion).toBe(1);
+  expect((await create(2)).clusterVersion).toBe(2);
   await upgrade(3);
   await cluster.advance(10_000);
-  expect(await create(3)).toMatchObject({ clusterVersion: 2, chosenUpTo: 2 });
+  expect(await create(3)).toMatchObject({ clusterVersion: 3, chosenUpTo: 2 });
 });
 
 test('a node that goes back after the upgrade is refused, and is told what to do', async () => {
@@ -132,18 +146,18 @@ test('a node that goes back after the upgrade is refused, and is told what to do
   expect(cluster.node(1).status().notices).toEqual([]);
 });
 
-test('a node of 0.7.0 or earlier is refused even before the upgrade is finished', async () => {
-  const { cluster, upgrade } = await startMixed([2, 3]);
+test('a node of 0.11.0 or earlier is refused even before the upgrade is finished', async () => {
+  const { cluster, upgrade } = await startMixed([2]);
   const carry = cluster.network.carry.bind(cluster.network);
   const spy = jest.spyOn(cluster.network, 'carry').mockImplementation((transport, to, sent) => {
     const decoded = decodePayload(sent.payload);
     if (transport.self?.nodeId !== 3 || decoded.kind !== 'pair') return carry(transport, to, sent);
-    const message = { ...decoded.message, flowVersion: undefined };
+    const message = { ...decoded.message, wireVersion: undefined };
     return carry(transport, to, { ...sent, payload: encodePayload({ kind: 'pair', message }) });
   });
   await cluster.advance(10_000);
   await cluster.complete(cluster.node(1).propose(0, Buffer.from('a'), MACHINE));
-  expect(versionsOf(cluster)).toEqual([1]);
+  expect(versionsOf(cluster)).toEqual([2]);
   expect(cluster.node(1).status().notices).toContainEqual(
     expect.stringMatching(/^node 3 is refused here: its version of Gaios is too old.* upgrade it/),
   );

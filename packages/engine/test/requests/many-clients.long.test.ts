@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { CLIENTS_MAX } from '@gaios/core';
 import { NO_BYTES, SnapshotStateMachine } from '@gaios/sm-base';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
+import { keepClusterVersion } from '../../../../verify/src/harness/last-release.ts';
 import { silenceClients } from '../../../../verify/src/request-ids/probes.ts';
 import { SILENT_CLIENTS_MAX } from '../../src/request-ids/request-table.ts';
 
@@ -54,10 +54,9 @@ test('a node that loads a checkpoint knows the silent clients, until a purge era
   expect([1, 2, 3].flatMap((nodeId) => groupOf(nodeId).forks ?? [])).toEqual([]);
 }, 120_000);
 
-test('until the last node is upgraded, calls work by the rule of the last release', async () => {
+test('entries of cluster version 1 keep the rule of their time', async () => {
   cluster = new TestCluster(OPTIONS);
-  let isOld = true;
-  speakAsLastRelease(cluster.network, (nodeId) => isOld && nodeId === 3);
+  const upgrade = keepClusterVersion(1);
   await cluster.startAll();
   await call('first');
   await silenceClients(cluster);
@@ -66,8 +65,8 @@ test('until the last node is upgraded, calls work by the rule of the last releas
     'result 2',
     1,
   ]);
-  isOld = false;
-  await cluster.until('the upgrade', () => groupOf(1).clusterVersion === 2);
+  upgrade();
+  await cluster.until('the upgrade', () => groupOf(1).clusterVersion === 3);
   await silenceClients(cluster, 'later');
   // It executes the whole log again.
   await cluster.complete(cluster.restart(2));

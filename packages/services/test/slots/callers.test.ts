@@ -129,16 +129,13 @@ test('a client that asks for a slot learns no key', async () => {
   expect(new Set(rows.flatMap((row) => Object.keys(row)))).toEqual(new Set(['state', 'epoch', 'peer']));
 });
 
-test('no slot moves while a node runs the last release, and calls with a key go on', async () => {
+test('a slot moves while a node runs the last release', async () => {
   shards = new ShardsCluster();
   const cluster = (shards.cluster = new TestCluster({ groupCount: 2, stateMachines: () => [new Shards()] }));
   speakAsLastRelease(cluster.network, (nodeId) => nodeId === 3);
   await cluster.startAll();
   await cluster.waitForLeaders();
-  expect(await shards.failureOf(shards.move(1))).toMatchObject({
-    code: 'NOT_DEPLOYED',
-    outcome: 'not-executed',
-    message: expect.stringContaining('Finish the upgrade'),
-  });
   expect(await shards.complete(shards.handle(KEY).propose(valueOf(KEY, 1)))).toBe(1);
+  await shards.complete(shards.move(1));
+  expect(await shards.complete(shards.handle(KEY).propose(valueOf(KEY, 1)))).toBe(2);
 });

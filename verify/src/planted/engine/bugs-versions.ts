@@ -1,6 +1,6 @@
 /** Planted bugs in the versions of machines on bytes (verify/README.md, "Versions of a StateMachine"). */
 
-import { bug, engine, probe, services, threads, type ByVersions, type PlantedBug } from '../bug.ts';
+import { bug, engine, probe, services, type ByVersions, type PlantedBug } from '../bug.ts';
 
 const deployment: ByVersions = { by: 'versions', given: { voters: 3, learners: 0, spares: 0, groups: 1 } };
 const upgrade: ByVersions = { ...deployment, name: 'upgrade' };
@@ -97,8 +97,8 @@ export const versionBugs = {
     upgrade,
     {
       file: engine('group/cluster-versions'),
-      find: 'group.refusal(true) === undefined && this.#awaited(group).length === 0',
-      replace: 'group.refusal(true) === undefined && this.#awaited(group).length <= 1',
+      find: 'this.#awaited(group).length === 0 ? CLUSTER_VERSION',
+      replace: 'this.#awaited(group).length <= 1 ? CLUSTER_VERSION',
     },
   ),
   'old-value-changes-type': bug(
@@ -106,16 +106,31 @@ export const versionBugs = {
     'a thread gets an old value as a plain Uint8Array',
     probe('valueTypes'),
     {
-      file: threads('thread-machine'),
-      find: 'return asBuffer(value);',
-      replace: 'return new Uint8Array(asBuffer(value));',
+      file: 'packages/checkpoint/src/creation/value-type.ts',
+      find: 'clusterVersion === 1 && RUNS_ON_THREADS in machine',
+      replace: 'clusterVersion === 0 && RUNS_ON_THREADS in machine',
     },
   ),
-  'new-value-keeps-old-type': bug('versions', 'a thread gets a new value as a Buffer', probe('valueTypes'), {
-    file: 'packages/sm-base/src/state-machine.ts',
-    find: 'if (clusterVersion !== 1) return value;',
-    replace: 'if (clusterVersion === undefined) return value;',
-  }),
+  'new-value-keeps-old-type': bug(
+    'versions',
+    'a machine gets a new value as a plain Uint8Array',
+    probe('valueTypes'),
+    {
+      file: 'packages/checkpoint/src/creation/value-type.ts',
+      find: 'if (clusterVersion >= 3)',
+      replace: 'if (clusterVersion >= 4)',
+    },
+  ),
+  'old-value-gets-new-type': bug(
+    'versions',
+    'a value of cluster version 2 replays as a Buffer',
+    probe('valueTypes'),
+    {
+      file: 'packages/checkpoint/src/creation/value-type.ts',
+      find: 'if (clusterVersion >= 3)',
+      replace: 'if (clusterVersion >= 2)',
+    },
+  ),
   'old-integer-keeps-digits': bug('versions', 'an old entry reads a large INTEGER as a bigint', integers, {
     file: GROUP_STATE,
     find: 'context.clusterVersion === 1',
