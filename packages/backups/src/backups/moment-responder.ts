@@ -27,9 +27,8 @@ export interface MomentResponderParts extends Pick<
 
 /** The share of a hold after which a node answers for the groups whose markers are chosen. */
 const ANSWER_SHARE = 0.7;
-/** A hold may last this share of the default timeout of a call, and at least `HOLD_MS_LEAST`. */
+/** A hold may last this share of the default timeout of a call. */
 const TIMEOUT_SHARE = 0.8;
-const HOLD_MS_LEAST = 4_000;
 
 /** The checkpoints that this node makes as the source of a moment, by group. They may outlive their groups. */
 interface Made {
@@ -61,7 +60,7 @@ export class MomentResponder {
     await checkpoints.waitFor(groupIdx, moments.whenFree(), options);
     await checkpoints.waitFor(groupIdx, calls.ownBarrier(groupIdx, timeoutMs), options);
     const holdMs = Math.ceil(TIMEOUT_SHARE * node.options.tuning.timeoutMs);
-    return { holdMsMax: Math.min(HOLD_MS_MAX, Math.max(HOLD_MS_LEAST, holdMs)) };
+    return { holdMsMax: Math.min(HOLD_MS_MAX, holdMs) };
   }
 
   /** `by`: the node that makes the backup. @throws GaiosError INVALID_ARGUMENT */
