@@ -704,6 +704,9 @@ export namespace gaios {
                 /** Request epoch. */
                 epoch: number;
 
+                /** Request openSlots. */
+                openSlots: Uint8Array;
+
                 /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @param message Request message or plain object to encode
@@ -811,6 +814,9 @@ export namespace gaios {
 
                     /** Request epoch */
                     epoch?: number;
+
+                    /** Request openSlots */
+                    openSlots?: Uint8Array;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -1046,7 +1052,10 @@ export namespace gaios {
                     FAILED = 8,
 
                     /** MOVED value */
-                    MOVED = 9
+                    MOVED = 9,
+
+                    /** SCANNED value */
+                    SCANNED = 10
                 }
             }
 

@@ -1674,6 +1674,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {boolean} [hasPlace] Request hasPlace
                  * @property {number} [slot] Request slot
                  * @property {number} [epoch] Request epoch
+                 * @property {Uint8Array} [openSlots] Request openSlots
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1930,6 +1931,14 @@ export const gaios = $root.gaios = (() => {
                 Request.prototype.epoch = 0;
 
                 /**
+                 * Request openSlots.
+                 * @member {Uint8Array} openSlots
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.openSlots = $util.newBuffer([]);
+
+                /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Request
@@ -2001,6 +2010,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 27, wireType 0 =*/216).uint32(message.slot);
                     if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
                         writer.uint32(/* id 28, wireType 1 =*/225).double(message.epoch);
+                    if (message.openSlots != null && $Object.hasOwnProperty.call(message, "openSlots") && message.openSlots.length)
+                        writer.uint32(/* id 29, wireType 2 =*/234).bytes(message.openSlots);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2295,6 +2306,15 @@ export const gaios = $root.gaios = (() => {
                                     message.epoch = value;
                                 else
                                     delete message.epoch;
+                                continue;
+                            }
+                        case 29: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.openSlots = value;
+                                else
+                                    delete message.openSlots;
                                 continue;
                             }
                         }
@@ -2809,6 +2829,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} UNDECODABLE=7 UNDECODABLE value
                  * @property {number} FAILED=8 FAILED value
                  * @property {number} MOVED=9 MOVED value
+                 * @property {number} SCANNED=10 SCANNED value
                  */
                 Answer.Status = (function() {
                     const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -2822,6 +2843,7 @@ export const gaios = $root.gaios = (() => {
                     values[valuesById[7] = "UNDECODABLE"] = 7;
                     values[valuesById[8] = "FAILED"] = 8;
                     values[valuesById[9] = "MOVED"] = 9;
+                    values[valuesById[10] = "SCANNED"] = 10;
                     return values;
                 })();
 

@@ -29,7 +29,7 @@ export const API_PAGES = [
             ),
           },
           ...words(
-            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions SlotMove SlotReport SlotConflict',
+            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey ScanOptions SlotResult SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions SlotMove SlotReport SlotConflict',
           ),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],
@@ -187,7 +187,7 @@ ${NOTE}`,
         heading: 'Members and groups',
         nodeMembers:
           words(`showMembership planMembership addMember addLearner promote demote removeMember leave changeMember
-          changeAddress changeMembership takeBack changeAllGroups createGroup destroyGroup showGroups locateSlot showSlots moveSlot spreadSlots`),
+          changeAddress changeMembership takeBack changeAllGroups createGroup destroyGroup showGroups locateSlot scanSlots showSlots moveSlot spreadSlots`),
         from: 'gaios',
         names: words('ChangeOptions NewGroup'),
       },

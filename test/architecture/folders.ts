@@ -275,7 +275,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'memory/replay',
     ],
     'memory/replay': ['protocol', 'transaction', 'replica', 'memory'],
-    handle: ['protocol', 'handle/sessions'],
+    handle: ['protocol', 'handle/sessions', 'handle/slots'],
+    'handle/slots': ['protocol', 'handle'],
     'handle/sessions': ['protocol', 'handle'],
     '.': [
       'protocol',
@@ -288,6 +289,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'replica/replay',
       'memory/replay',
       'handle',
+      'handle/slots',
     ],
   },
   'packages/recipes/src': {

@@ -4,6 +4,8 @@ import { Handles } from '@gaios/machine/caller';
 import type { AnyMachine, CleanUp, Handle, HandleOptions, HandleOptionsOf } from '@gaios/machine/caller';
 import type {
   MachineClass,
+  ScanOptions,
+  SlotResult,
   StateMachineHandle,
   StateMachineHandleOptions,
   StrictClass,
@@ -83,6 +85,17 @@ export interface Client {
     options?: StateMachineHandleOptions,
   ): StateMachineHandle<R, Q, A>;
   /**
+   * Runs `query` once for each slot of a `StateMachine` with `exportSlot`, and yields the results in no fixed order. It asks
+   * each group once where it can, and follows slots that move. Each result is linearizable, but the scan is no snapshot. The
+   * iterator rejects as a handle's `read` does.
+   * @throws GaiosError INVALID_ARGUMENT, NOT_ENCODABLE, VALUE_TOO_LARGE
+   */
+  scanSlots<R = unknown, Q = unknown, A = unknown>(
+    smId: TypedSmId<R, never, Q, A>,
+    query: NoInfer<Q>,
+    options?: ScanOptions,
+  ): AsyncIterableIterator<SlotResult<A>>;
+  /**
    * Registers a function that `close` calls first and waits for. Calls still work meanwhile, so the function can release
    * what the client holds. Its errors are ignored. Returns a function that unregisters it.
    */
@@ -149,6 +162,8 @@ export const connectOn = async (
     machine: (machine: number | MachineClass, where?: object) => handles.handle(machine, where) as never,
     allGroups: (machine: number | MachineClass, given?: object) => handles.allGroups(machine, given) as never,
     stateMachine: (smId: number, where?: object) => handles.handle(smId, where, 'bytes') as never,
+    scanSlots: (smId: number, query: unknown, given?: object) =>
+      handles.scanSlots(smId, query, given) as never,
     onClose: (cleanUp) => handles.onClose(cleanUp),
     close,
     [dispose]: close,

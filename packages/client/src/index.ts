@@ -18,6 +18,8 @@ export type {
   OpenTelemetryApi,
   Rejection,
   RejectionErrorOf,
+  ScanOptions,
+  SlotResult,
   StateMachineHandle,
   StateMachineHandleOptions,
   StrictClass,

@@ -233,8 +233,8 @@ export class RemoteService implements MachineService, ConnectionListener {
   answered(connection: Connection, attempt: Attempt, error: GaiosError | undefined): void {
     const { kind, groupIdx } = attempt.request;
     if (error === undefined) {
-      // A stalled replica still tells its members and routes.
-      if (kind !== 'describe' && kind !== 'route') this.#stalls.served(groupIdx);
+      // A stalled replica still tells its members and routes, and where a slot is.
+      if (kind !== 'describe' && kind !== 'route' && kind !== 'locate') this.#stalls.served(groupIdx);
       return void (this.#silences = 0);
     }
     const isSlow = error.code === 'TIMEOUT' && attempt.timeoutMs >= FAILOVER_TIMEOUT_MIN_MS;

@@ -184,6 +184,7 @@ const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; c
   await use(make(node, 'allGroups', Spread, { urgent: true }), 'size', limit());
   await use(node, 'perform', Spread, 'notify', () => {}, { concurrency: 1 });
   await use(node, 'locateSlot', MOVABLE, 7, limit());
+  await use(node, 'scanSlots', MOVABLE, 'all', limit());
   await use(node, 'read', 0, MOVABLE, 'key', { place: { slot: 7, epoch: 0 }, ...limit() });
   await use(node, 'showSlots', MOVABLE, limit());
   await use(node, 'moveSlot', MOVABLE, 7, 1, { pauseMs: 1_000, ...limit() });

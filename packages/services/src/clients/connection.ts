@@ -294,9 +294,9 @@ export class ClientConnection implements FrameHandlers {
   #start(call: Call, client: Admitted): void {
     const { backend } = this.#parts;
     const { id, request, timeoutMs } = call;
-    // Names and routes need no leader. A handle needs the names to tell an argument from options.
+    // Names, routes and the search for a slot need no leader. A handle needs the names to tell an argument from options.
     const refusal =
-      request.kind === 'describe' || request.kind === 'route'
+      request.kind === 'describe' || request.kind === 'route' || request.kind === 'locate'
         ? undefined
         : backend.obstacle(request.groupIdx, request.kind !== 'view' || request.nearby?.staleMs !== Infinity);
     if (refusal !== undefined) {

@@ -6,6 +6,7 @@ import { keysIn, Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
 import { ByteMachine } from '../../src/bytes/byte-machine.ts';
+import { Backend } from '../../src/clients/backend.ts';
 import { KEY, KEYS, ShardsCluster } from './shards-cluster.ts';
 
 let shards: ShardsCluster;
@@ -111,10 +112,10 @@ test('the refusal of one value does not settle another that is in doubt', async 
 
 test('a client that asks for a slot learns no key', async () => {
   shards = await ShardsCluster.start();
-  const request = Reflect.get(ByteMachine.prototype, 'request');
+  const request = Reflect.get(Backend.prototype, 'request');
   const rows: object[] = [];
-  ByteMachine.prototype.request = async function (asked, options) {
-    const answer = await request.call(this, asked, options);
+  Backend.prototype.request = async function (asked, ...others) {
+    const answer = await request.call(this, asked, ...others);
     if (asked.kind === 'locate') rows.push(decodeValue(answer.value) as object);
     return answer;
   };
@@ -124,7 +125,7 @@ test('a client that asks for a slot learns no key', async () => {
     await shards.untilCopying(2);
     await shards.complete(client.stateMachine(SHARDS, { key: KEY }).propose(valueOf(KEY, 2)));
   } finally {
-    ByteMachine.prototype.request = request;
+    Backend.prototype.request = request;
   }
   expect(new Set(rows.flatMap((row) => Object.keys(row)))).toEqual(new Set(['state', 'epoch', 'peer']));
 });
