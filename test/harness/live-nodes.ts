@@ -134,8 +134,6 @@ export class LiveNodes {
       groupCount: this.#options.groupCount ?? 2,
       stateMachines: () => [new Nothing()],
       synchronous: 'off',
-      // Tests read who leads, and then act on that.
-      balanceMasters: false,
       ...(this.#options.secret === false ? {} : { secret: SECRET }),
       adminAddress: '127.0.0.1:0',
       // A single node may grow without a restart.

@@ -107,7 +107,6 @@ export class Follower {
     leader.ballot = ballot;
     if (!changed) return;
     this.#parts.proposer.hearBallot(ballot);
-    if (nodeId !== 0) this.#parts.lease.followed(ballot);
     this.#parts.readIndexer.leaderChanged();
     this.#parts.pending.resendFrom(0);
     this.#out.event({ kind: 'leaderChange', leader: nodeId, ballot });
@@ -124,6 +123,16 @@ export class Follower {
     if (leader.ballot !== ballot) return;
     this.leave();
     if (!this.#isOutbid(ballot)) leader.releasedBy = by;
+  }
+
+  /**
+   * The sender has released this ballot, and with it all its lower ones. This replica may follow it at one of those, if it
+   * has missed that the sender raised its ballot or led again.
+   */
+  released(from: Speaker, ballot: Ballot): void {
+    const { leader } = this.#state;
+    const isEarlier = leader.nodeId === from.nodeId && leader.ballot < ballot;
+    this.ended(isEarlier ? leader.ballot : ballot, from.storageId);
   }
 
   /** The leader that this replica follows, if its node is alive; else 0. */

@@ -139,7 +139,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     },
     Release: (from, message) => {
       lease.released(message.ballot, from.storageId);
-      followerRole.ended(message.ballot, from.storageId);
+      followerRole.released(from, message.ballot);
       if (lease.isOn) out.send(from.nodeId, { kind: 'ReleaseReply', ballot: message.ballot });
     },
     ReleaseReply: (from, message) => lease.releaseReply(from, message.ballot),

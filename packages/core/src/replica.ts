@@ -267,6 +267,7 @@ export class Replica implements ReplicaInputs {
     disks.set(nodeId, storageId);
     this.state.proposer.gapsTold.delete(nodeId);
     this.#learner.peerUp(nodeId);
+    this.#lease.peerUp(nodeId);
     if (this.state.proposer.role === 'leader') {
       this.#replication.regroup();
       this.#replication.greet(nodeId);
@@ -369,6 +370,8 @@ export class Replica implements ReplicaInputs {
 
   stop(reason: string): void {
     if (this.state.stopped !== undefined) return;
+    // A stopped replica repeats nothing, and it may have handed over only a moment ago.
+    this.#lease.repeatRelease();
     if (this.state.proposer.role !== 'follower') this.#leaderRole.stepDown(reason);
     this.#followerRole.leave();
     this.state.stopped = reason;

@@ -552,6 +552,54 @@ describe('a transfer', () => {
     expect(releases().toSorted()).toEqual(['1>2 Release', '1>3 Release']);
   });
 
+  describe('to a node that node 3 cannot reach', () => {
+    const isCut = ({ from, to }: Letter): boolean => from.nodeId + to === 5;
+    const releases = (): string[] => kindsOnWire(lab).filter((word) => word.endsWith('Release'));
+    const wait = (): void => {
+      lab.drop(isCut);
+      lab.nowMs += labTuning.retryMaxMs;
+      lab.tick(1);
+    };
+    const handOver = (): void => {
+      lab.input(1, (replica) => replica.transfer(2));
+      lab.run((letter) => !isCut(letter) && letter.to !== 3);
+      lab.wire = [];
+      expect([view(lab, 1).leader, view(lab, 3).leader]).toEqual([2, 1]);
+    };
+
+    test('is not repeated to a member that is down, until it is up again', () => {
+      handOver();
+      lab.peerDown(1, 3);
+      wait();
+      expect(releases()).toEqual(['1>2 Release']);
+      lab.run((letter) => !isCut(letter));
+      wait();
+      expect([releases(), lab.node(1).replica.deadlineMs]).toEqual([[], Infinity]);
+      lab.peerUp(1, 3);
+      wait();
+      lab.run((letter) => !isCut(letter));
+      expect(view(lab, 3).leader).toBe(0);
+    });
+
+    test('is told by a replica that stops right after it', () => {
+      handOver();
+      lab.input(1, (replica) => replica.stop('test'));
+      lab.run((letter) => !isCut(letter));
+      expect(view(lab, 3).leader).toBe(0);
+    });
+
+    test('is told also if node 3 has missed the last ballot of the former leader', () => {
+      lab.input(1, (replica) => replica.resign('test'));
+      lab.campaign(1);
+      lab.run((letter) => letter.to !== 3);
+      expect(view(lab, 1).ballot).toBeGreaterThan(view(lab, 3).ballot);
+      handOver();
+      wait();
+      lab.run((letter) => !isCut(letter));
+      expect(view(lab, 3).leader).toBe(0);
+    });
+  });
+
   test('gives the successor as much time as a campaign may take', () => {
     lab.propose(1, 'a');
     pass(lab);

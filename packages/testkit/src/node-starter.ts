@@ -74,8 +74,6 @@ export class NodeStarter {
     const options: Partial<NodeOptions> = {
       ...(groupCount !== undefined && { groupCount }),
       development: true,
-      // Leaders stay where the test has them, unless the cluster manages itself.
-      ...(!image.discover && { balanceMasters: false }),
       stateMachines: (groupIdx, kind, nth) => {
         const made = stateMachines(groupIdx, incarnation.nodeId, kind, nth);
         // The node explains a result that is no array.

@@ -69,6 +69,27 @@ const expectPreferredLeader = (
   });
 
 export const linkProbes = {
+  /** Node 1 returns while its link to node 3 is down, and balancing gives it a group. */
+  cutOffFromNewLeader: () =>
+    onCluster({ groupCount: 3, stateMachines: () => [new Sink()] }, async (cluster) => {
+      await cluster.advance(10_000);
+      await cluster.stop(1);
+      await cluster.advance(3_000);
+      cluster.network.disconnect(1, 3);
+      await cluster.complete(cluster.boot(1));
+      await cluster.advance(20_000);
+      const groups = [0, 1, 2];
+      const leads = groups.some((groupIdx) => cluster.leaderOf(groupIdx)?.nodeId === 1);
+      expectEqual('whether node 1 leads a group', leads, true);
+      const calls = groups.map((groupIdx) => cluster.node(3).propose(groupIdx, Uint8Array.of(1), 1));
+      const ends = await cluster.complete(Promise.allSettled(calls));
+      expectEqual(
+        'the writes at node 3 that failed',
+        ends.filter(({ status }) => status === 'rejected').length,
+        0,
+      );
+    }),
+
   preferredLeader: () =>
     expectPreferredLeader(
       true,

@@ -346,6 +346,18 @@ export const leaseBugs = {
     ],
     detectors: [leases('oldAnswers')],
   },
+  'release-ends-with-a-new-leader': {
+    rule: 'progress',
+    does: 'a former leader stops repeating its Release when it follows the new one',
+    change: [
+      {
+        file: core('acceptor/lease'),
+        find: '? this.#others().filter((nodeId) => waiting.has(nodeId) && alive.has(nodeId))',
+        replace: '? [...alive].slice(0, 0)',
+      },
+    ],
+    detectors: [{ by: 'transcript', name: 'bug-new-leader-out-of-reach' }, probe('cutOffFromNewLeader')],
+  },
   'chosen-not-repeated': {
     rule: 'lease',
     does: 'in a quiet group, the leader announces only once what is chosen',

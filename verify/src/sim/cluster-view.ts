@@ -107,7 +107,15 @@ const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen 
       isMajority(world, groupIdx, clearTo(world, node, working)),
   );
   const leader = leaders.map((node) => `${node.nodeId}@${statuses.ofGroup(node, groupIdx)?.ballot}`);
-  return { groupIdx, mayBeLed, leader: leader.at(-1) ?? '' };
+  const isMisled = (node: SimNode): boolean => {
+    const followed = sound.find(({ nodeId }) => nodeId === statuses.ofGroup(node, groupIdx)?.leader);
+    if (followed === undefined || followed === node || !world.links.isClear(node.nodeId, followed.nodeId))
+      return false;
+    const status = statuses.ofGroup(followed, groupIdx);
+    return status?.state === 'running' && status.leader !== followed.nodeId;
+  };
+  const misled = sound.filter(isMisled).map(({ nodeId }) => nodeId);
+  return { groupIdx, mayBeLed, leader: leader.at(-1) ?? '', misled };
 };
 
 /** Slow nodes count. Nodes whose process or disk is stuck do not. */

@@ -1,6 +1,6 @@
 /** The commands of a transcript. Each drives the laboratory or inspects it. */
 
-import { encodeChange, type Configuration, type Member } from '@gaios/core';
+import { encodeChange, type Configuration, type LeaseOptions, type Member } from '@gaios/core';
 import { SYSTEM_SM_ID } from '@gaios/sm-base';
 import { labAddress, labTuning, type Lab, type LabOptions, type Letter } from '../lab/lab.ts';
 import { toIds, type CommandLine } from './command-line.ts';
@@ -12,6 +12,13 @@ import { stateText, unmet } from './state.ts';
 
 /** Longer than all deadlines in the laboratory's tuning, ms. */
 const TICK_MS = 500;
+
+/** Leases are on, but no node supports another. So nobody is bound, and a leader releases its ballot as in production. */
+const lease = (): LeaseOptions => ({
+  support: { durationMs: 60_000, granted: () => 0, held: () => undefined, restartUntilMs: 0 },
+  reads: false,
+  capMs: Infinity,
+});
 
 const idsOf = ({ lab }: Stage, word: string): number[] =>
   word === 'all' ? [...lab.nodes.keys()] : toIds(word);
@@ -106,6 +113,10 @@ export const commands: Readonly<Record<string, Command>> = {
     trace.say(`n${nodeId} asks for read ${lab.read(nodeId)}`);
   },
   resign: ({ lab }, line) => lab.input(line.number('node'), (replica) => replica.resign('told to')),
+  transfer: ({ lab }, line) => {
+    const [from, to] = [line.number('node'), line.number('successor')];
+    lab.input(from, (replica) => void replica.transfer(to));
+  },
   stop: ({ lab }, line) => lab.input(line.number('node'), (replica) => replica.stop('told to')),
   'give-up': ({ lab, trace }, line) => {
     const [nodeId, seq] = [line.number('node'), line.number('seq')];
@@ -201,6 +212,7 @@ export const shapeOf = (
   line: CommandLine,
 ): { readonly lab: LabOptions; readonly leader: number | undefined } => {
   const founded = line.flag('founded');
+  const hasLeases = line.flag('leases');
   const voters = line.words().flatMap(toIds);
   const learners = line.idsOption('learners') ?? [];
   const spares = line.idsOption('spares') ?? [];
@@ -210,5 +222,5 @@ export const shapeOf = (
     if (!Object.hasOwn(labTuning, name)) throw new RangeError(`nodes: what is "${name}"?`);
     tuning[name] = Number(value);
   }
-  return { lab: { voters, learners, spares, tuning, founded }, leader };
+  return { lab: { voters, learners, spares, tuning, founded, ...(hasLeases && { lease }) }, leader };
 };

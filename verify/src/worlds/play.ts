@@ -41,7 +41,8 @@ class Play {
       learners: hosts.length - voters,
       groupCount: groups.filter(({ members }) => members === undefined).length,
       clients: { expose: [STORE] },
-      node: options,
+      // A world places its leaders itself, unless it turns balancing on.
+      node: { balanceMasters: false, ...options },
       stateMachines: (groupIdx, nodeId) => {
         const counts = this.#executed[groupIdx]!.set(nodeId, 0);
         return machines(nodeId, () => void counts.set(nodeId, counts.get(nodeId)! + 1));

@@ -385,7 +385,7 @@ describe('leadership', () => {
   const world = (leader: string, more: Partial<WorldSeen> = {}, mayBeLed = true): WorldSeen => ({
     state: 'calm',
     isSound: true,
-    groups: [{ groupIdx: 0, mayBeLed, leader }],
+    groups: [{ groupIdx: 0, mayBeLed, leader, misled: [] }],
     ...more,
   });
 
@@ -401,6 +401,16 @@ describe('leadership', () => {
     leadership.look(5_000, LIMIT_MS, world(''));
     expect(leadership.longestMs).toBe(1_000);
     expect(() => leadership.look(5_001, LIMIT_MS, world(''))).toThrow(/^leaderless:/);
+  });
+
+  test('a member that keeps following a node which has stopped leading', () => {
+    const leadership = new Leadership();
+    const misled = (...nodeIds: number[]): WorldSeen =>
+      world('', { groups: [{ groupIdx: 0, mayBeLed: true, leader: '2@6', misled: nodeIds }] });
+    leadership.look(0, LIMIT_MS, misled(3));
+    leadership.look(900, LIMIT_MS, misled(4));
+    leadership.look(1_900, LIMIT_MS, misled(3, 4));
+    expect(() => leadership.look(1_901, LIMIT_MS, misled(3, 4))).toThrow(/^leaderless: node 4 has followed/);
   });
 
   test('leaders that depose each other without end, and without a reason', () => {

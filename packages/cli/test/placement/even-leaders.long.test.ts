@@ -15,7 +15,7 @@ const shares = async (): Promise<string> => {
 
 /** Grows three nodes to `nodes`. They have the default of a node, in place of that of a `TestCluster`. */
 const spread = async (nodes: number, groupCount: number): Promise<void> => {
-  world = await PlacementCluster.start({ groupCount, node: { balanceMasters: undefined } });
+  world = await PlacementCluster.start({ groupCount });
   await world.add(upTo(nodes - 3, 4));
   await world.complete(world.rebalance(3));
   await world.cluster.advance(15_000);
@@ -58,7 +58,7 @@ test.each([
 );
 
 test('the leaders become even without a command when voters have changed', async () => {
-  world = await PlacementCluster.start({ groupCount: 6, node: { balanceMasters: undefined } });
+  world = await PlacementCluster.start({ groupCount: 6 });
   const { cluster } = world;
   await world.add([4, 5, 6]);
   const options = { signal: new AbortController().signal };

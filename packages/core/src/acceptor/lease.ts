@@ -283,8 +283,9 @@ export class Lease {
 
   /**
    * Releases the ballot at which this node led, for good: it serves no more reads at this ballot, and needs a new one
-   * to lead again. `Release` is repeated until all members have acknowledged it, or another leader has a higher ballot.
-   * It is sent at once, unless a successor was told already. Returns undefined if there is nothing to release.
+   * to lead again. `Release` is repeated until all members have acknowledged it, even after another node has begun to lead.
+   * A member that cannot reach that node hears nothing else, and would follow this one for ever.
+   * `Release` is sent at once, unless a successor was told already. Returns undefined if there is nothing to release.
    */
   release(successor = 0): Ballot | undefined {
     const { lease, nowMs } = this.#state;
@@ -310,10 +311,12 @@ export class Lease {
     if (lease.releasing.waiting.size === 0) lease.releasing = undefined;
   }
 
-  /** Another node leads at this ballot. If it is higher, the own one need not be released any more. */
-  followed(ballot: Ballot): void {
-    const { lease } = this.#state;
-    if (lease.releasing !== undefined && ballot > lease.releasing.ballot) lease.releasing = undefined;
+  /** Resumes the `Release` for a member that was down. It may have counted this node as up all the time. */
+  peerUp(nodeId: number): void {
+    const { lease, nowMs } = this.#state;
+    const { releasing } = lease;
+    if (releasing?.waiting.has(nodeId) !== true) return;
+    releasing.retryAtMs = Math.min(releasing.retryAtMs, nowMs + this.#options.tuning.retryMinMs);
   }
 
   /**
@@ -327,11 +330,24 @@ export class Lease {
     const { lease, nowMs } = this.#state;
     const { releasing } = lease;
     if (releasing === undefined || nowMs < releasing.retryAtMs) return;
-    for (const nodeId of releasing.waiting) {
-      this.#out.send(nodeId, { kind: 'Release', ballot: releasing.ballot });
-    }
     releasing.retryMs = Math.min(releasing.retryMs * 2, this.#options.tuning.retryMaxMs);
-    releasing.retryAtMs = nowMs + releasing.retryMs;
+    releasing.retryAtMs = this.repeatRelease() ? nowMs + releasing.retryMs : Infinity;
+  }
+
+  /**
+   * Sends `Release` to those who have not acknowledged it, and returns whether there are any. Once another node has led at
+   * a higher ballot, only live members count, so that a dead or removed one does not keep an idle group sending.
+   */
+  repeatRelease(): boolean {
+    const { lease, leader, alive } = this.#state;
+    if (lease.releasing === undefined) return false;
+    const { ballot, waiting } = lease.releasing;
+    const untold =
+      leader.ballot > ballot
+        ? this.#others().filter((nodeId) => waiting.has(nodeId) && alive.has(nodeId))
+        : [...waiting];
+    for (const nodeId of untold) this.#out.send(nodeId, { kind: 'Release', ballot });
+    return untold.length > 0;
   }
 
   get deadlineMs(): number {

@@ -355,7 +355,8 @@ describe('a cluster', () => {
 test('idle groups send nothing: as many messages with a hundred groups as with one', async () => {
   const sentInTenSeconds = async (groupCount: number): Promise<number> => {
     await start({ groupCount });
-    await cluster.advance(5_000);
+    // The nodes first balance their leaders.
+    await cluster.advance(15_000);
     const before = cluster.network.sent;
     await cluster.advance(10_000);
     return cluster.network.sent - before;

@@ -7,8 +7,7 @@ let cluster: TestCluster;
 afterEach(() => cluster.close());
 
 /** The default of a node, in place of that of a `TestCluster`. */
-const start = async (groupCount: number) =>
-  (cluster = await TestCluster.start({ groupCount, node: { balanceMasters: undefined } }));
+const start = async (groupCount: number) => (cluster = await TestCluster.start({ groupCount }));
 
 const shares = () =>
   cluster.nodes.map((node) => node.status().groups.filter(({ leader }) => leader === node.nodeId).length);

@@ -343,6 +343,8 @@ test('a timer of a strict machine fails, and its messages find no receiver', asy
     greet = this.message(() => Sender, 'take');
   }
   await start({ groupCount: 2, stateMachines: () => [new Sender()] });
+  // The leader counts how long messages are blocked, so the leaders must be balanced first.
+  await cluster.advance(2 * GAUGES_MS);
   cluster.network.filter = ({ payload }) => {
     const decoded = decodePayload(payload);
     return decoded.kind !== 'messages' || decoded.messages.every((each) => each.groupIdx !== 1);

@@ -1,7 +1,7 @@
 /**
  * Checks the liveness of leaders in true time, while nothing changes in the cluster. A group whose majority can
  * communicate must get a leader within a bounded time, also if links form a chain or a disk hangs. Candidates must not
- * keep deposing each other.
+ * keep deposing each other, and no member may keep following a node that has stopped leading (O27).
  */
 
 import { violated } from '@gaios/testkit/internal';
@@ -12,6 +12,8 @@ export interface GroupSeen {
   readonly mayBeLed: boolean;
   /** The leader of such a quorum and its ballot; '' if there is none. */
   readonly leader: string;
+  /** The sound members that follow a sound node which they can reach, and which does not lead. */
+  readonly misled: readonly number[];
 }
 
 export interface WorldSeen {
@@ -33,6 +35,8 @@ interface Watched {
   withoutSinceMs: number | undefined;
   leader: string;
   changes: number;
+  /** Since when each of the nodes in `misled` has been there. */
+  misledSinceMs: ReadonlyMap<number, number>;
 }
 
 export class Leadership {
@@ -51,9 +55,11 @@ export class Leadership {
         withoutSinceMs: undefined,
         leader: '',
         changes: 0,
+        misledSinceMs: new Map(),
       };
       this.#groups.set(seen.groupIdx, watched);
       this.#without(watched, seen, nowMs, limitMs);
+      this.#misled(watched, seen, nowMs, limitMs);
       if (isSound) this.#changes(watched, seen);
     }
   }
@@ -75,6 +81,18 @@ export class Leadership {
       violated(
         'leaderless',
         `group ${groupIdx} has had no leader for ${Math.round(forMs)} ms, although a majority can communicate`,
+      );
+    }
+  }
+
+  #misled(watched: Watched, { groupIdx, misled }: GroupSeen, nowMs: number, limitMs: number): void {
+    const before = watched.misledSinceMs;
+    watched.misledSinceMs = new Map(misled.map((nodeId) => [nodeId, before.get(nodeId) ?? nowMs]));
+    for (const [nodeId, sinceMs] of watched.misledSinceMs) {
+      if (nowMs - sinceMs <= limitMs) continue;
+      violated(
+        'leaderless',
+        `node ${nodeId} has followed a former leader of group ${groupIdx} for ${Math.round(nowMs - sinceMs)} ms`,
       );
     }
   }
