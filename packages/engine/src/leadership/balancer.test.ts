@@ -45,6 +45,9 @@ const setUp = (nodeId: number, count = 1, priority = 10) => {
   const clock = new VirtualClock();
   const groups = Array.from({ length: count }, (_, groupIdx) => new Group(groupIdx));
   const sent: { atMs: number; to: number; message: LeadMessage }[] = [];
+  /** The groups whose master has work, and how to end it. */
+  const work = new Map<number, Promise<void>>();
+  const signals = new Map<number, AbortSignal>();
   const beganMs = clock.monotonicMs();
   const balancer = new Balancer(
     {
@@ -56,10 +59,11 @@ const setUp = (nodeId: number, count = 1, priority = 10) => {
     { lead: (to, message) => sent.push({ atMs: Math.round(clock.monotonicMs() - beganMs), to, message }) },
     (groupIdx) => groups[groupIdx],
     { of: () => 0, mayBeStale: () => false },
+    (groupIdx, signal) => (signals.set(groupIdx, signal), work.get(groupIdx)),
   );
   balancer.start();
   for (const peer of [1, 2, 3]) if (peer !== nodeId) balancer.peerUp(peer);
-  return { clock, balancer, groups, sent, first: groups[0] ?? new Group(0) };
+  return { clock, balancer, groups, sent, work, signals, first: groups[0] ?? new Group(0) };
 };
 
 const ask = (groupIdx: number, priority = 10): LeadMessage => ({ kind: 'AskToLead', groupIdx, priority });
@@ -177,5 +181,42 @@ describe('as the leader', () => {
     fresh.balancer.received(1, ask(0));
     await fresh.clock.advance(10);
     for (const { first, sent } of [behind, fresh]) expect([first.yielded, sent]).toEqual([[], []]);
+  });
+});
+
+describe('as a leader whose master has work', () => {
+  const askedWhileBusy = async () => {
+    const scene = setUp(2, 2);
+    let finish = (): void => {};
+    scene.work.set(0, new Promise((resolve) => (finish = resolve)));
+    for (const group of scene.groups) group.leads = true;
+    await scene.clock.advance(1_000);
+    for (const { groupIdx } of scene.groups) scene.balancer.received(1, ask(groupIdx, 11));
+    await scene.clock.advance(1);
+    return { ...scene, finish };
+  };
+
+  test('hands the group over once when the work has finished, and other groups meanwhile', async () => {
+    const { balancer, clock, groups, signals, finish } = await askedWhileBusy();
+    expect(groups.map(({ yielded }) => yielded)).toEqual([[], [1]]);
+    balancer.received(1, ask(0, 11));
+    expect(signals.get(0)?.aborted).toBe(false);
+    finish();
+    await clock.advance(1);
+    expect([groups[0]?.yielded, signals.get(0)?.aborted]).toEqual([[1], true]);
+  });
+
+  test.each<[string, (balancer: Balancer, group: Group) => void]>([
+    ['the other node goes down', (balancer) => balancer.peerDown(1)],
+    ['the user wants it to keep the group', (balancer, group) => balancer.keep(group)],
+    ['it loses the lead', (balancer, group) => balancer.consider(Object.assign(group, { leads: false }))],
+    ['it closes', (balancer) => balancer.close()],
+  ])('lets the work go on if %s', async (_what, happens) => {
+    const { balancer, clock, first, signals, finish } = await askedWhileBusy();
+    happens(balancer, first);
+    expect(signals.get(0)?.aborted).toBe(true);
+    finish();
+    await clock.advance(1);
+    expect(first.yielded).toEqual([]);
   });
 });

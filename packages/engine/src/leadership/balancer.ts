@@ -5,7 +5,8 @@
  * total order, so each transfer goes to a better node and groups do not move back and forth.
  *
  * Both nodes must have been up for a while, and the number of questions per second is limited. A leader hands over one
- * group at a time, and only to a voter that has caught up. A node that gets no answer asks again at growing intervals.
+ * group at a time, and only to a voter that has caught up. Before that, it lets the master's work in the group finish.
+ * A node that gets no answer asks again at growing intervals.
  * After a refusal it does not ask again during the same reign, so a balanced cluster sends no messages. A node does not
  * ask for a group that its user made it give up.
  */
@@ -28,6 +29,16 @@ export interface Balanced {
   laggards(): readonly number[];
   /** Resolves when the transfer has ended. It may have failed. */
   yieldTo(nodeId: number): Promise<void>;
+}
+
+/** See `Services.finishWork`. */
+type FinishWork = (groupIdx: number, signal: AbortSignal) => Promise<void> | undefined;
+
+/** A hand-over that has begun. It first waits for the master's work. */
+interface HandOver {
+  readonly to: number;
+  /** Aborts when the hand-over has ended or is given up. */
+  readonly controller: AbortController;
 }
 
 /** A group that another node leads and that this node may ask for. */
@@ -62,8 +73,10 @@ export class Balancer {
   readonly #givenUp = new Set<number>();
   /** Groups that this node leads because a user handed them to it. */
   readonly #kept = new Set<number>();
+  readonly #finishWork: FinishWork;
   /** As the leader: groups to hand over, and the node that gets each. */
   readonly #promised = new Map<Balanced, number>();
+  readonly #underWay = new Map<Balanced, HandOver>();
   #isYielding = false;
   #startMs = 0;
   /** When the next question may be sent. */
@@ -75,7 +88,9 @@ export class Balancer {
     sender: Pick<PeerSender, 'lead'>,
     groupAt: (groupIdx: number) => Balanced | undefined,
     preferred: Pick<PreferredLeaders, 'of' | 'mayBeStale'>,
+    finishWork: FinishWork,
   ) {
+    this.#finishWork = finishWork;
     this.#node = node;
     this.#sender = sender;
     this.#groupAt = groupAt;
@@ -90,6 +105,7 @@ export class Balancer {
     this.#closed = true;
     for (const wish of this.#wishes.values()) this.#node.deadlines.remove(wish);
     this.#promised.clear();
+    for (const group of this.#underWay.keys()) this.#endHandOver(group);
   }
 
   peerUp(nodeId: number): void {
@@ -98,6 +114,7 @@ export class Balancer {
 
   peerDown(nodeId: number): void {
     this.#upSinceMs.delete(nodeId);
+    for (const [group, { to }] of this.#underWay) if (to === nodeId) this.#endHandOver(group);
   }
 
   /**
@@ -114,7 +131,7 @@ export class Balancer {
   keep(group: Balanced): void {
     if (!this.#node.options.balanceMasters(group.groupIdx)) return;
     this.#kept.add(group.groupIdx);
-    this.#promised.delete(group);
+    this.#endHandOver(group);
   }
 
   /** The leader of the group may have changed. */
@@ -123,6 +140,7 @@ export class Balancer {
     const { leader } = group.view;
     if (leader === this.#node.nodeId) this.#givenUp.delete(group.groupIdx);
     else this.#kept.delete(group.groupIdx);
+    if (!group.leads) this.#endHandOver(group);
     const wish = this.#wishes.get(group);
     if (leader === 0 || leader === this.#node.nodeId) {
       if (wish !== undefined) this.#node.deadlines.remove(wish);
@@ -144,7 +162,7 @@ export class Balancer {
     const wish = this.#wishes.get(group);
     if (wish !== undefined) this.#node.deadlines.remove(wish);
     this.#wishes.delete(group);
-    this.#promised.delete(group);
+    this.#endHandOver(group);
     this.#givenUp.delete(group.groupIdx);
     this.#kept.delete(group.groupIdx);
   }
@@ -238,6 +256,7 @@ export class Balancer {
     ) {
       return this.#sender.lead(from, { kind: 'RefuseToYield', groupIdx });
     }
+    if (this.#underWay.has(group)) return;
     this.#promised.set(group, from);
     void this.#yieldAll();
   }
@@ -253,7 +272,7 @@ export class Balancer {
     return ranked.includes(from) && ranked.indexOf(from) < ranked.indexOf(this.#node.nodeId);
   }
 
-  /** Hands over one group at a time. */
+  /** Hands over one group at a time. A group whose work has yet to finish steps out of the line, so that it delays no other. */
   async #yieldAll(): Promise<void> {
     if (this.#isYielding) return;
     this.#isYielding = true;
@@ -261,12 +280,28 @@ export class Balancer {
       for (const [group, to] of this.#promised) {
         this.#promised.delete(group);
         if (!this.#mayYield(group, to)) continue;
-        // If this fails, the other node asks again.
-        await group.yieldTo(to).catch(() => {});
+        const handOver = { to, controller: new AbortController() };
+        this.#underWay.set(group, handOver);
+        const finished = this.#finishWork(group.groupIdx, handOver.controller.signal);
+        if (finished === undefined) await this.#yield(group, handOver);
+        else void finished.then(() => this.#yield(group, handOver));
       }
     } finally {
       this.#isYielding = false;
     }
+  }
+
+  async #yield(group: Balanced, { to, controller: { signal } }: HandOver): Promise<void> {
+    // If this fails, the other node asks again.
+    if (!signal.aborted && this.#mayYield(group, to)) await group.yieldTo(to).catch(() => {});
+    if (!signal.aborted) this.#endHandOver(group);
+  }
+
+  /** Lets the master's work go on, if this node still leads. */
+  #endHandOver(group: Balanced): void {
+    this.#promised.delete(group);
+    this.#underWay.get(group)?.controller.abort();
+    this.#underWay.delete(group);
   }
 
   #mayYield(group: Balanced, to: number): boolean {

@@ -54,6 +54,11 @@ export interface Services {
   ): Promise<unknown> | undefined;
   /** The group has executed something, or its leader may have changed. */
   changed(groupIdx: number): void;
+  /**
+   * Balancing is about to hand the group over. Lets the master's work come to an end, and begins no more until `signal`
+   * aborts. Undefined if there is nothing to wait for. After the abort, the promise may stay pending.
+   */
+  finishWork(groupIdx: number, signal: AbortSignal): Promise<void> | undefined;
   readonly mayLag: GroupShared['listener']['mayLag'];
   stalled(groupIdx: number): void;
   ended(groupIdx: number): void;

@@ -19,9 +19,11 @@ const UNGATHERED_ENTRIES_MAX = 256;
 
 export class EffectOutcomes {
   readonly #machine: LocalMachine;
+  readonly #changed: () => void;
   /** Performed, and not yet removed. */
   readonly #performed: EffectRef[] = [];
   #isWriting = false;
+  #hasFailed = false;
   #isStopped = false;
   #writtenMs = -Infinity;
   /** How many more entries are written without a wait. */
@@ -29,8 +31,15 @@ export class EffectOutcomes {
   #vainWaits = 0;
   #endGathering: (() => void) | undefined;
 
-  constructor(machine: LocalMachine) {
+  /** `changed` is called when `arePending` may have become false. */
+  constructor(machine: LocalMachine, changed: () => void) {
     this.#machine = machine;
+    this.#changed = changed;
+  }
+
+  /** Whether outcomes are on their way into the log. If the log refuses them, they do not count, since that may last. */
+  get arePending(): boolean {
+    return this.#performed.length > 0 && !this.#hasFailed;
   }
 
   /** `othersRun`: other performers may end in this turn of the event loop. They would wait for a second round. */
@@ -61,7 +70,11 @@ export class EffectOutcomes {
       try {
         await machine.submit({ kind: 'performed', effects }, {});
         this.#performed.splice(0, effects.length);
+        this.#hasFailed = false;
+        this.#changed();
       } catch {
+        this.#hasFailed = true;
+        this.#changed();
         if (this.#isStopped) break;
         await sleep(clock, RETRY_MS);
       }

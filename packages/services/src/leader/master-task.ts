@@ -23,6 +23,10 @@ export class MasterTaskRunner {
   /** The mastership for which the task has done its work. */
   #doneFor: AbortSignal | undefined;
   #notBeforeMs = 0;
+  /** The last run. It never rejects. */
+  #lastRun: Promise<void> | undefined;
+  /** No run begins until this signal has aborted. */
+  #heldBy: AbortSignal | undefined;
 
   constructor(group: ServedGroup, shared: NodeContext, { task, runsIn }: RegisteredTask) {
     this.#runsIn = runsIn;
@@ -40,7 +44,16 @@ export class MasterTaskRunner {
   review(): void {
     const signal = this.#mastership.check();
     if (signal === undefined || signal === this.#doneFor || this.#runsIn.has(this.#group.groupIdx)) return;
-    if (this.#shared.clock.monotonicMs() >= this.#notBeforeMs) void this.#run(signal);
+    if (this.#heldBy?.aborted === false) return;
+    if (this.#shared.clock.monotonicMs() >= this.#notBeforeMs) this.#lastRun = this.#run(signal);
+  }
+
+  /** Tells a running task to end, and resolves when it has. If this node stays the master, the task starts again after `signal`. */
+  finish(signal: AbortSignal): Promise<void> | undefined {
+    this.#heldBy = signal;
+    if (!this.#runsIn.has(this.#group.groupIdx)) return undefined;
+    this.#mastership.end();
+    return this.#lastRun;
   }
 
   stop(): void {

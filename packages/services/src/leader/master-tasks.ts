@@ -6,6 +6,9 @@ import { GaiosError } from '@gaios/sm-base';
 import type { MasterTask } from '../api/machine-types.ts';
 import { MasterTaskRunner, type RegisteredTask } from './master-task.ts';
 
+/** How long balancing waits for tasks whose signal it has aborted, ms. A task may ignore its signal, or sleep for long. */
+const FINISH_MS = 5_000;
+
 interface TaskOfGroup extends RegisteredTask {
   /**
    * The incarnation of the group, since the next group with its index may belong to another tenant. If the directory did
@@ -77,6 +80,22 @@ export class MasterTasks {
   changed(groupIdx: number): void {
     const runners = this.#runners.get(groupIdx);
     if (runners !== undefined) for (const runner of runners.values()) runner.review();
+  }
+
+  /**
+   * Ends the running tasks of a group while this node is still its master, so that each can finish and record its present step.
+   * Undefined if none runs.
+   */
+  finish(groupIdx: number, signal: AbortSignal): Promise<void> | undefined {
+    const runners = [...(this.#runners.get(groupIdx)?.values() ?? [])];
+    const runs = runners.flatMap((runner) => runner.finish(signal) ?? []);
+    if (runs.length === 0) return undefined;
+    return new Promise((resolve) => {
+      const timer = this.#context.clock.setTimer(FINISH_MS, resolve);
+      const end = (): void => resolve(timer.cancel());
+      signal.addEventListener('abort', end);
+      void Promise.all(runs).then(end);
+    });
   }
 
   /** The directory has a new entry for a group. Forgets the tasks of the incarnations that are over. */

@@ -28,7 +28,7 @@ export class Mastership implements Due {
     const { clock, deadlines } = this.#shared;
     const mayLead = leads && !isStopped && !this.#isStopped;
     const version = mayLead && !executor.isStalled && master.isMine ? master.known.version : 0;
-    if (this.#current?.version !== version) this.#end();
+    if (this.#current?.version !== version) this.end();
     if (mayLead && this.heapIndex < 0)
       deadlines.set(this, clock.monotonicMs() + tuning.heartbeatIntervalMs / 2);
     if (version === 0) return undefined;
@@ -43,10 +43,11 @@ export class Mastership implements Due {
   stop(): void {
     this.#isStopped = true;
     this.#shared.deadlines.remove(this);
-    this.#end();
+    this.end();
   }
 
-  #end(): void {
+  /** Aborts the signal. If this node stays the master, the next `check` returns a new one. */
+  end(): void {
     const ended = this.#current;
     this.#current = undefined;
     const facts = { groupIdx: this.#group.groupIdx };

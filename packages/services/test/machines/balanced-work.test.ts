@@ -1,0 +1,135 @@
+/** What becomes of performers and `whileMaster` tasks when balancing hands their group to another node. */
+
+import { afterEach, expect, test } from '@jest/globals';
+import { TestCluster } from '@gaios/testkit/cluster';
+import { StrictMachine } from '../../../node/src/index.ts';
+
+class Shop extends StrictMachine {
+  static smId = 1;
+  state = { count: 0 };
+  order = this.command(() => void this.mail.add(++this.state.count));
+  upload = this.command(() => void this.video.add(++this.state.count));
+  mail = this.effect();
+  video = this.effect();
+}
+
+let cluster: TestCluster;
+afterEach(() => cluster.close());
+
+const sleep = (ms: number) => new Promise<void>((resolve) => cluster.clock.setTimer(ms, resolve));
+
+/** Node 3 has the highest priority, and has just returned. It asks for the group in about five seconds. */
+const start = async (prepare: (node) => void) => {
+  const node = { balanceMasters: true, masterPriority: 1 };
+  cluster = await TestCluster.start({ stateMachines: () => [new Shop()], node });
+  await cluster.stop(3);
+  await cluster.waitForLeaders();
+  await cluster.complete(cluster.boot(3, { masterPriority: 10 }));
+  for (const each of cluster.nodes) prepare(each);
+  return cluster.node(2).machine(Shop);
+};
+
+const hasMoved = (): boolean => cluster.node(3).isMaster(0);
+
+/** Records each attempt, and how long after its entry it began. */
+const performer = (ms: number) => {
+  const attempts: { id: string; ageMs: number }[] = [];
+  const perform = (_, { id, ageMs }) => (attempts.push({ id, ageMs }), sleep(ms));
+  const count = () => ({ attempts: attempts.length, entries: new Set(attempts.map(({ id }) => id)).size });
+  return { perform, count, longestWaitMs: () => Math.max(...attempts.map(({ ageMs }) => ageMs)) };
+};
+
+const everySecond = async (seconds: number, act: () => Promise<unknown>): Promise<void> => {
+  for (let second = 0; second < seconds; second++) {
+    await cluster.complete(act());
+    await cluster.advance(1_000);
+  }
+};
+
+test('a steady stream of performers is handed over, and none is repeated', async () => {
+  const mail = performer(2_500);
+  const shop = await start((node) => node.perform(Shop, 'mail', mail.perform));
+  await everySecond(13, () => shop.order());
+  expect(hasMoved()).toBe(true);
+  expect(mail.count()).toEqual({ attempts: 13, entries: 13 });
+});
+
+test('a performer that hangs delays the hand-over until its timeout, and holds no other entry back', async () => {
+  const mail = performer(10);
+  const hangsOnce = (payload, context) =>
+    payload === 1 && context.attempt === 1 && !hasMoved()
+      ? new Promise(() => {})
+      : mail.perform(payload, context);
+  const shop = await start((node) => node.perform(Shop, 'mail', hangsOnce, { timeoutMs: 12_000 }));
+  await everySecond(11, () => shop.order());
+  expect([hasMoved(), mail.count()]).toEqual([false, { attempts: 10, entries: 10 }]);
+  expect(mail.longestWaitMs()).toBeLessThan(500);
+  await cluster.advance(2_000);
+  expect([hasMoved(), mail.count()]).toEqual([true, { attempts: 11, entries: 11 }]);
+});
+
+test('a stream of performers that all hang does not prevent the hand-over', async () => {
+  const shop = await start((node) =>
+    node.perform(Shop, 'mail', () => new Promise(() => {}), { timeoutMs: 4_000 }),
+  );
+  await everySecond(16, () => shop.order());
+  expect(hasMoved()).toBe(true);
+});
+
+test('a quick effect goes on while the hand-over waits for a slow one', async () => {
+  const [mail, video] = [performer(10), performer(8_000)];
+  const shop = await start((node) => {
+    node.perform(Shop, 'mail', mail.perform);
+    node.perform(Shop, 'video', video.perform, { timeoutMs: 600_000 });
+  });
+  await everySecond(25, () => Promise.all([shop.order(), shop.upload()]));
+  expect([hasMoved(), video.count()]).toEqual([true, { attempts: 25, entries: 25 }]);
+  expect(video.longestWaitMs()).toBeGreaterThan(5_000);
+  expect(mail.longestWaitMs()).toBeLessThan(500);
+});
+
+test('the effects go on if the other node stops before the hand-over', async () => {
+  const video = performer(4_000);
+  const shop = await start((node) => node.perform(Shop, 'video', video.perform));
+  await everySecond(11, () => shop.upload());
+  expect(video.count().attempts).toBeLessThan(11);
+  await cluster.stop(3);
+  await cluster.advance(500);
+  expect(video.count()).toEqual({ attempts: 11, entries: 11 });
+});
+
+test('a task finishes its step as the master, before it starts on the next node', async () => {
+  const steps: string[] = [];
+  await start((node) =>
+    node.whileMaster(async ({ signal }) => {
+      steps.push('begins');
+      while (!signal.aborted) await sleep(2_000);
+      steps.push(node.isMaster(0) ? 'ends as master' : 'ends too late');
+    }),
+  );
+  await cluster.advance(9_000);
+  expect([hasMoved(), steps]).toEqual([true, ['begins', 'ends as master', 'begins']]);
+});
+
+test('a task that ignores its signal delays the hand-over by five seconds', async () => {
+  await start((node) => node.whileMaster(() => new Promise(() => {})));
+  await cluster.advance(9_000);
+  expect(hasMoved()).toBe(false);
+  await cluster.advance(3_000);
+  expect(hasMoved()).toBe(true);
+});
+
+test('a task starts again if the hand-over is given up', async () => {
+  const signals: AbortSignal[] = [];
+  await start((node) =>
+    node.whileMaster(async ({ signal }) => {
+      signals.push(signal);
+      while (!signal.aborted) await sleep(100);
+      await sleep(2_000);
+    }),
+  );
+  await cluster.until('the task is told to end', () => signals[0]?.aborted);
+  await cluster.stop(3);
+  await cluster.advance(3_000);
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
+});
