@@ -25,7 +25,7 @@ export const registerExport: Register = (parent, io) => {
       `the data as they were at this time, ${TIMES}; --from then takes the backups' destination`,
       time,
     )
-    .option('--module <file>', `with --at: ${MODULE}`)
+    .option('--module <file>', `with --at or --from: ${MODULE}`)
     .option('--accept-differences', `with --at: ${ACCEPT_DIFFERENCES}`)
     .addOption(
       new Option('--key <key>', 'export the whole group of this key').conflicts([

@@ -8,6 +8,7 @@ import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
 import {
   classNameOf,
   differenceHandler,
+  dropSlot,
   findGroup,
   isSqlite,
   jsonPieces,
@@ -19,10 +20,12 @@ import {
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { stateOf } from '../log/inspect.ts';
+import { slotTableOf } from '../log/slots.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { progressOf } from '../replay/progress.ts';
 import { timeText } from '../table.ts';
 import { ownFormat, writePlain, type Written } from './plain.ts';
+import { SlotOwners } from './slot-owners.ts';
 
 /** How far this computer's clock may be behind those of the cluster. */
 const SKEW_MS = 60_000;
@@ -31,10 +34,11 @@ export interface AtTime {
   /** The id or name of the machine to export. */
   readonly machine: string;
   readonly module: MachinesModule;
-  /** The time whose data are exported, in ms since 1970. */
-  readonly timeMs: number;
+  /** The time whose data are exported, in ms since 1970. Undefined: the end of the source. */
+  readonly timeMs: number | undefined;
   /** The folder that receives a file for each group. */
   readonly folder: string;
+  readonly group?: number;
   readonly allGroups?: true;
   readonly acceptDifferences?: true;
   readonly json?: true;
@@ -54,11 +58,20 @@ export const writeAtTime = async (
   const known = new Set<string>();
   const warn = (text: string): void => io.err(`warning: ${printable(text)}\n`);
   const onDifference = differenceHandler(options, warn);
+  const owners = new SlotOwners(async (groupIdx) => {
+    const log = await source.open(groupIdx);
+    return slotTableOf(log, await pointIn(log, { timeMs, instanceId: undefined }).catch(reword));
+  });
   for (const groupIdx of groupIdxs) {
     const log = await source.open(groupIdx);
     const point = await pointIn(log, { timeMs, instanceId: undefined }).catch(reword);
     // With a wrong time zone, the export would pass the present off as the past.
-    if (point === undefined && source.kind === 'nodes' && timeMs > Date.now() + SKEW_MS)
+    if (
+      point === undefined &&
+      source.kind === 'nodes' &&
+      timeMs !== undefined &&
+      timeMs > Date.now() + SKEW_MS
+    )
       throw usageError(`--at: ${timeText(timeMs)} is in the future. Check the time zone`);
     const to = point ?? log.meta.chosenUpTo;
     if (point === undefined && to < (source.executedUpTo?.(groupIdx) ?? 0))
@@ -83,9 +96,12 @@ export const writeAtTime = async (
       if (other !== undefined) throw usageError(`${printable(only)} names several machines: give the smId`);
       if (written.length > 0 && !allGroups)
         throw usageError(`machine ${machine.smId} is in several groups: add --group or --all-groups`);
+      for (const slot of await owners.foreignIn(groupIdx, machine.smId, replay.slots))
+        await dropSlot(replay, machine, slot);
       written.push(await write(replay, machine, { source, groupIdx, folder }));
     });
   }
+  if (written[0] !== undefined && options.group === undefined) await owners.checkWhole(written[0].smId);
   if (written.length > 0) return written;
   throw new CliError(
     `no machine ${printable(only)} had data at that time. If its code is not in the log, add --module FILE. The known machines are ${[...known].join(', ') || 'none'}`,

@@ -3,10 +3,15 @@
 import { chmodSync, lstatSync, renameSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
+import type { SlotTable } from '@gaios/engine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
+import { ranges } from '@gaios/sm-base/internal';
 import {
+  backedUpGroup,
   findCheckpoints,
+  isDamage,
   loadable,
+  LogFolder,
   newest,
   unknownGroup,
   withArchive,
@@ -25,6 +30,7 @@ import { CliError, usageError } from '../failure.ts';
 import { locate } from '../inspect/ask.ts';
 import type { CliIo } from '../io.ts';
 import { withNodes } from '../log/nodes.ts';
+import { slotTableOf } from '../log/slots.ts';
 import { loadBesideReleases } from '../module/machines-module.ts';
 import { restoreContext } from '../restore/context.ts';
 import { fetchWithoutLog, findHistory, noHistory } from '../restore/destination.ts';
@@ -32,6 +38,7 @@ import { timeText } from '../table.ts';
 import { withScratch } from '../temporary.ts';
 import { writeAtTime } from './at-time.ts';
 import { writePlain, type Written } from './plain.ts';
+import { SlotOwners } from './slot-owners.ts';
 
 export interface ExportFlags extends LongFlags, FetchFlags {
   readonly to: string;
@@ -55,7 +62,8 @@ export const exportMachine = async (
   const to = resolve(flags.to);
   if (/^-$|^s3:|\.(csv|sql)$/i.test(flags.to))
     throw usageError('--to takes the path of a SQLite or JSON file, such as shop.sqlite');
-  if (at === undefined && flags.module !== undefined) throw usageError('--module needs --at');
+  if ((at ?? from) === undefined && flags.module !== undefined)
+    throw usageError('--module needs --at or --from');
   if (at === undefined && from !== undefined && !/^[1-9]\d*$/.test(machine))
     throw usageError('with --from, name the machine by its smId, which is a number');
   const write = async (scratch: () => string): Promise<void> => {
@@ -109,11 +117,54 @@ const writeNewest = async (
   const smId =
     from === undefined ? await backUp(machine, { ...flags, to: backup }, io, idleMs) : Number(machine);
   const written: Written[] = [];
-  for (const checkpoint of await checkpointsOf(backup, smId, flags)) {
+  const checkpoints = await checkpointsOf(backup, smId, flags);
+  if (from !== undefined) {
+    const groupIdxs = checkpoints.map(({ groupIdx }) => groupIdx);
+    const module = flags.module === undefined ? undefined : await loadBesideReleases(flags.module);
+    const source = await backupSource(backup, { signal, scratch });
+    if (module !== undefined)
+      return writeAtTime(source, groupIdxs, { ...flags, machine, folder, module, timeMs: undefined }, io);
+    await checkNoMoves(source, { smId, groupIdxs, isWhole: flags.group === undefined }, io);
+  }
+  for (const checkpoint of checkpoints) {
     if (from !== undefined) await loadable(only(checkpoint, smId), restoreContext(flags, io, scratch));
     written.push(await writePlain(checkpoint, smId, folder, { isOurs: from === undefined, signal }));
   }
   return written;
+};
+
+const backupSource = async (
+  backup: string,
+  context: Pick<LogSource, 'signal' | 'scratch'>,
+): Promise<LogSource> => {
+  const found = await findCheckpoints(backup);
+  return new LogFolder(found, found.checkpoints.map(backedUpGroup), { ...context, kind: 'backup' });
+};
+
+/** The files of a backup can be exported as they are only if no group has keys of a slot that it does not own. */
+const checkNoMoves = async (
+  source: LogSource,
+  { smId, groupIdxs, isWhole }: { smId: number; groupIdxs: readonly number[]; isWhole: boolean },
+  io: CliIo,
+): Promise<void> => {
+  const tableOf = async (groupIdx: number): Promise<SlotTable> => slotTableOf(await source.open(groupIdx));
+  const owners = new SlotOwners(tableOf);
+  try {
+    for (const groupIdx of groupIdxs) {
+      const foreign = await owners.foreignIn(groupIdx, smId, await tableOf(groupIdx));
+      if (foreign.length === 0) continue;
+      throw new CliError(
+        `nothing was exported, because the backup was made during a move, and group ${groupIdx} has a second copy of ${foreign.length === 1 ? 'slot' : 'slots'} ${ranges(foreign)}. Only the machine's class can remove that copy: add --module FILE`,
+      );
+    }
+    if (isWhole) await owners.checkWhole(smId);
+  } catch (error) {
+    // An export may be the only way to get data out of a damaged backup.
+    if (!isDamage(error)) throw error;
+    io.err(
+      'warning: the backup is damaged. If a slot was moving when it was made, its keys may be in two files\n',
+    );
+  }
 };
 
 const writeEarlier = async (job: Job, timeMs: number, flags: ExportFlags, io: CliIo): Promise<Written[]> => {

@@ -8,7 +8,17 @@ import {
   type SlotConflict,
   type SlotTable,
 } from '@gaios/engine/internal';
+import type { GroupLog } from '@gaios/backups/restore/internal';
 import { withLogFolder } from './folder.ts';
+
+/** The table of a group after this instance. It needs no machine. */
+export const slotTableOf = async (log: GroupLog, upTo = log.meta.chosenUpTo): Promise<SlotTable> => {
+  const state = new OfflineState(log.groupIdx, log.life);
+  const base = await log.restore(state, upTo);
+  for await (const { instanceId, value } of log.records((base?.manifest.instanceId ?? 0) + 1, upTo))
+    state.open(instanceId, value);
+  return state.slots;
+};
 
 /**
  * Empty if the folders lack a group, or its log cannot be read, since they then prove nothing. That is no failure of the
@@ -28,14 +38,7 @@ export const conflictsIn = async (
       for (const log of folder.groupIdxs.map((groupIdx) => folder.group(groupIdx))) {
         const { groupIdx, meta } = log;
         if (meta.chosenUpTo <= (reached.get(groupIdx) ?? -1)) continue;
-        const state = new OfflineState(groupIdx, log.life);
-        const base = await log.restore(state, meta.chosenUpTo);
-        for await (const { instanceId, value } of log.records(
-          (base?.manifest.instanceId ?? 0) + 1,
-          meta.chosenUpTo,
-        ))
-          state.open(instanceId, value);
-        tables.set(groupIdx, state.slots);
+        tables.set(groupIdx, await slotTableOf(log));
         reached.set(groupIdx, meta.chosenUpTo);
       }
     }).catch(() => signal.throwIfAborted());
