@@ -17,10 +17,11 @@ export const errorCodes = {
    */
   CHECKPOINT_ENCRYPTED: 'the backup is encrypted, and no key fits',
   /**
-   * With `discover`, all nodes are empty, but the destination of the backups has data of the cluster. An empty cluster
-   * would hide that loss, so none is bootstrapped.
+   * All nodes are empty, but the destination of the backups has data of the cluster. An empty cluster would hide that
+   * loss, so none is bootstrapped.
    *
-   * What to do: If a data folder is left, start its node. Otherwise set `backups.restore`, or restore by hand. To begin
+   * What to do: Check `dataDir`, and that its volume is mounted. If a data folder is left, start its node. Otherwise restore
+   * by hand, or set `backups.restore` if the nodes have `discover`. To begin
    * without the data, name another destination (docs/backups.md, "When all nodes are lost").
    */
   BACKUPS_EXIST: 'all nodes are empty, but the cluster has backups',

@@ -37,16 +37,12 @@ const PIECE_MS = 2_000;
 
 /**
  * Resolves with the backup set of each gid that the cluster has had, the latest first. Those without a record count as
- * this cluster's, since they may be from before it had `discover`. Rejects with BACKUPS_EXIST if there are some that a node
+ * this cluster's, since they may be from an earlier release. Rejects with BACKUPS_EXIST if there are some that a node
  * must not restore, and as the destination does.
  */
 export const findBackupSets = async (cluster: LostCluster): Promise<BackupSet[]> => {
-  const { to, restore } = cluster;
-  const { all, isEncrypted } = await survey(cluster).catch((cause: unknown) => {
-    if (!(cause instanceof GaiosError)) throw cause;
-    const detail = `no cluster is bootstrapped, because ${to} may have the backups of one, and cannot be read: ${reasonOf(cause)}`;
-    throw new GaiosError(cause.code, detail, { facts: cause.facts, cause });
-  });
+  const { restore } = cluster;
+  const { all, isEncrypted } = await surveyBackups(cluster);
   const [latest, ...earlier] = all;
   if (latest === undefined) return [];
   if (isEncrypted)
@@ -87,11 +83,21 @@ export const checkAbandoned = async (cluster: LostCluster, before: readonly Back
   });
 };
 
-const survey = async ({
-  clusterName,
-  series,
-  store,
-}: LostCluster): Promise<{ readonly all: BackupSet[]; readonly isEncrypted: boolean }> => {
+interface Survey {
+  /** The latest first. */
+  readonly all: BackupSet[];
+  readonly isEncrypted: boolean;
+}
+
+/** What the destination has of the cluster, whether or not a node could restore it. Rejects as the destination does. */
+export const surveyBackups = (cluster: LostCluster): Promise<Survey> =>
+  survey(cluster).catch((cause: unknown) => {
+    if (!(cause instanceof GaiosError)) throw cause;
+    const detail = `no cluster is bootstrapped, because ${cluster.to} may have the backups of one, and cannot be read: ${reasonOf(cause)}`;
+    throw new GaiosError(cause.code, detail, { facts: cause.facts, cause });
+  });
+
+const survey = async ({ clusterName, series, store }: LostCluster): Promise<Survey> => {
   const [names, entries] = [await store.list(''), await series.list()];
   const archived = names.flatMap((name) => /^log-gid(\d+)$/.exec(name)?.[1] ?? []).map(Number);
   const all: (BackupSet & { readonly sequence: number })[] = [];

@@ -44,8 +44,7 @@ export interface ImportOptions extends Pick<LoadableOptions, 'ports' | 'onRebuil
   /** The new folder, with a data folder for each node. */
   readonly out: string;
   readonly nodes: readonly TargetMember[];
-  /** Undefined: the operator has not said it, so the cluster is a copy. */
-  readonly as: Purpose | undefined;
+  readonly as: Purpose;
   /** Builds only the folder of this node, as `out` itself. */
   readonly only?: { readonly nodeId: number; readonly seed: string } | undefined;
   /** Groups without a checkpoint begin empty. */

@@ -34,7 +34,7 @@ class Notes extends StrictMachine {
 const root = fs.mkdtempSync(join(tmpdir(), 'gaios-damage-'));
 const at = (...names) => join(root, ...names);
 const nowhere = () => new Writable({ write: (_piece, _encoding, done) => done() });
-const NODE = ['--node', '1=a:7001'];
+const NODE = ['--as', 'production', '--node', '1=a:7001'];
 let live;
 
 beforeAll(async () => {

@@ -95,11 +95,14 @@ const expectAtWork = async (node: Node): Promise<void> => {
   expect(node.status().notices).toEqual([]);
 };
 
-test('an import that is told nothing makes a copy, says so, and names the option that promotes it', async () => {
+test('an import that is told nothing is refused, and a copy names the option that promotes it', async () => {
   await backUp();
-  const { code, out, err } = await restore('new', '--json');
-  const promoteCopy = Number(/--promote-copy (\d+)/.exec(err)?.[1]);
-  expect([code, JSON.parse(out).copyId]).toEqual([0, promoteCopy]);
+  expect(await restore('new')).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/--as production.*--as copy/),
+  });
+  expect(existsSync(at('new'))).toBe(false);
+  const { copyId: promoteCopy } = JSON.parse((await restore('new', '--as', 'copy', '--json')).out);
 
   const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => {});
   let node = await run(at('new', 'node-1'), { logger: undefined, promoteCopy: promoteCopy + 1 });

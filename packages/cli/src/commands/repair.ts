@@ -65,7 +65,7 @@ export const registerRepair: Register = (parent, io) => {
     .addOption(purposeOption())
     .argument('<folders...>', FOLDERS)
     .action(async (folders: string[], flags: ApplyFlags) => {
-      requirePurpose(flags);
+      requirePurpose(flags, 'repair');
       const applied = await applyRepair(folders, flags.planHash, {
         as: flags.as,
         onFolder: (nodeId, what) => {
@@ -96,7 +96,7 @@ const registerOnline: Register = (repair, io) => {
       const { planHash, restart = false, as } = flags;
       if (restart && planHash === undefined)
         throw usageError('--restart needs --plan-hash. Run the command without either to see the plan');
-      if (planHash !== undefined) requirePurpose(flags);
+      if (planHash !== undefined) requirePurpose(flags, 'repair');
       const plan = await askFirst(await clientsOf(flags, io), (client) =>
         client.post('/repair', { planHash, restart, as }, { signal: io.signal, timeoutMs: ONLINE_MS }),
       );

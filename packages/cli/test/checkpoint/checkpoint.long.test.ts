@@ -199,7 +199,7 @@ describe('export', () => {
       await writeCheckpoint(data, { instanceId: 7, bytes: bytes('seven') });
       for (const command of [
         ['export', data, '--to'],
-        ['import', data, ...NODES, '--out'],
+        ['import', data, '--as', 'production', ...NODES, '--out'],
       ]) {
         const ran = await gaios(['checkpoint', ...command, target]);
         expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('CHECKPOINT_TARGET') });

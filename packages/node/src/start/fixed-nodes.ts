@@ -1,6 +1,8 @@
 /** The second stage of a start with fixed `nodes`: what the node settles with its disk and its peers before its engine runs. */
 
 import { ROUNDS, type Inquiry } from '@gaios/autopilot/internal';
+import { checkMounted, refusal, surveyBackups } from '@gaios/backups/internal';
+import { timeText } from '@gaios/backups/util/internal';
 import type { Configuration, StoredReplica } from '@gaios/core';
 import {
   bootstrapsAlone,
@@ -12,8 +14,9 @@ import {
   type CheckedOptions,
   type RuntimePorts,
 } from '@gaios/engine/internal';
-import type { PendingRepair } from '@gaios/operations/internal';
-import type { PeerAddress } from '@gaios/sm-base';
+import type { NodeOptions, PendingRepair } from '@gaios/operations/internal';
+import { printable, type PeerAddress } from '@gaios/sm-base';
+import { openDestination } from './destination.ts';
 
 export class FixedStart {
   readonly #options: CheckedOptions;
@@ -48,19 +51,43 @@ export class FixedStart {
     if ((await pending.apply(inquiry)) && this.#inquiry !== undefined) await this.#introduce();
   }
 
-  /** For people: why this node must not bootstrap a cluster, if it has no log, and has found that a cluster exists. */
+  /**
+   * For people: why this node must not bootstrap a cluster, if it has no log, and has found that a cluster exists.
+   * Rejects with BACKUPS_EXIST if it has no peer to wait for, and as the destination does.
+   */
   async whyNoBootstrap(
     stored: ReadonlyMap<number, StoredReplica>,
     hasCheckpoints: boolean,
+    backups: NodeOptions['backups'],
   ): Promise<string | undefined> {
     const { bootstrap, isBootstrapTrusted, nodes } = this.#options;
     if (!bootstrap || isBootstrapTrusted) return undefined;
     if ([...stored.values()].some((replica) => endOf(replica) > 0)) return undefined;
     if (hasCheckpoints) return BESIDE_CHECKPOINTS;
+    const besideOwn = backups && (await this.#besideBackups(backups));
+    if (besideOwn !== undefined) return besideOwn;
     // Any other voter would refuse the bootstrap, but a learner has no say in it.
     if (!bootstrapsAlone(this.#options) || nodes.length === 1) return undefined;
     const learner = (await this.#askAll()).find(({ hasLog }) => hasLog);
     return learner && besideLearner(learner.nodeId);
+  }
+
+  /** A node with peers only waits, because it may merely have got a new disk, and its peers may start later. */
+  async #besideBackups(backups: NonNullable<NodeOptions['backups']>): Promise<string | undefined> {
+    const { clusterName, nodes } = this.#options;
+    const { cluster, isFolder } = openDestination(backups, clusterName);
+    try {
+      const { all, isEncrypted } = await surveyBackups(cluster);
+      const [latest] = all;
+      if (latest === undefined) return isFolder ? void checkMounted(cluster.to, {}) : undefined;
+      if (nodes.length > 1) return besideBackups(cluster.to, latest.lastMs);
+      throw refusal(cluster, latest, 'Check `dataDir`, and that its volume is mounted', { isEncrypted });
+    } catch (error) {
+      // A node can join its cluster while the destination is away.
+      const member = nodes.length > 1 ? (await this.#askAll()).find(({ hasLog }) => hasLog) : undefined;
+      if (member === undefined) throw error;
+      return besideMember(member.nodeId);
+    }
   }
 
   get #roundMs(): number {
@@ -103,6 +130,12 @@ export class FixedStart {
 
 const BESIDE_CHECKPOINTS =
   'this node has no log, and bootstraps no cluster, because its data folder has the checkpoints of a cluster that exists. It joins as soon as it reaches a node that has the log. If no node has the log any more, restore the cluster from these checkpoints or from a backup (docs/recovery.md, "All nodes have lost their logs")';
+
+const besideBackups = (to: string, lastMs: number): string =>
+  `this node has no data, and bootstraps no cluster, because ${printable(to)} has the backups of a cluster that exists, last written at ${timeText(lastMs)}. It joins as soon as it reaches a node that has the log. If all nodes are empty, check \`dataDir\`, and that its volume is mounted. If the data are lost, restore the cluster. To begin without them, name another destination (docs/backups.md, "When all nodes are lost")`;
+
+const besideMember = (nodeId: number): string =>
+  `this node has no data, and bootstraps no cluster, because node ${nodeId} has the log of a cluster that exists. It waits to join that cluster`;
 
 const besideLearner = (nodeId: number): string =>
   `this node has no data, and bootstraps no cluster, because node ${nodeId} has the log of a cluster that exists. If this node was its only voter, start it on its old folder, or repair the cluster (docs/recovery.md, "A quorum is lost for good"). To begin a new cluster on purpose, start all nodes on new folders`;

@@ -22,7 +22,7 @@ import { jsonLine, withExamples, withJson, type Register } from '../../command.t
 import { usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { member, repeated } from '../../parse.ts';
-import { purposeOption, tellOfCopy, type PurposeFlags } from '../../purpose.ts';
+import { purposeOption, requirePurpose, type PurposeFlags } from '../../purpose.ts';
 import { conflictsWarning } from '../../log/slots.ts';
 import { withPoint, type PointFlags } from '../../restore/point-flags.ts';
 import { restoreToPoint } from '../../restore/point-in-time.ts';
@@ -100,6 +100,7 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
   const [out, only] = [targetPath(flags.out), onlyOf(flags)];
   if (only !== undefined && isImported(out, only))
     return io.out(json ? jsonLine({ wasImported: true }) : `${out} is restored already.\n`);
+  const as = requirePurpose(flags, 'import');
   let bar: ProgressBar | undefined;
   let restored: Restored | undefined;
   const imported = await importCheckpoints({
@@ -113,7 +114,7 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     out,
     only,
     nodes,
-    as: flags.as,
+    as,
     partial: flags.partial === true,
     onUndecodable: (path, why) => io.err(`warning: in ${path}, ${why}\n`),
     onRebuilt:
@@ -130,7 +131,6 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     io.out(`Restored up to ${timeText(untilMs)}.\n\n`);
   io.out(json ? jsonLine({ ...imported, points, untilMs }) : importedText(imported, nodes, points));
   io.err(conflictsWarning(imported.slotConflicts ?? []));
-  tellOfCopy(imported.copyId, flags, io);
 };
 
 const groupsText = (groups: Imported['groups'], points: readonly Point[] | undefined): string => {
