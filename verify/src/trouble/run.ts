@@ -48,7 +48,14 @@ export class TroubleRun {
 
   /** Bootstraps the cluster on links without a limit. By default, its machine has the id 1 and does nothing. */
   async start(options: TestClusterOptions): Promise<void> {
-    const cluster = new TestCluster({ seed: this.#seed, stateMachines: () => [new Sink()], ...options });
+    // Node 1 gets all groups below, and the checks are about whether it keeps them.
+    const node = { balanceMasters: false, ...options.node };
+    const cluster = new TestCluster({
+      seed: this.#seed,
+      stateMachines: () => [new Sink()],
+      ...options,
+      node,
+    });
     this.cluster = cluster;
     this.wires = new Wires(cluster);
     await cluster.startAll();

@@ -91,11 +91,13 @@ test('a quick effect goes on while the hand-over waits for a slow one', async ()
 test('the effects go on if the other node stops before the hand-over', async () => {
   const video = performer(4_000);
   const shop = await start((node) => node.perform(Shop, 'video', video.perform));
-  await everySecond(11, () => shop.upload());
-  expect(video.count().attempts).toBeLessThan(11);
+  let entries = 0;
+  for (; entries < 20 && video.count().attempts === entries; entries++)
+    await everySecond(1, () => shop.upload());
+  expect([hasMoved(), video.count().attempts]).toEqual([false, entries - 1]);
   await cluster.stop(3);
   await cluster.advance(500);
-  expect(video.count()).toEqual({ attempts: 11, entries: 11 });
+  expect(video.count()).toEqual({ attempts: entries, entries });
 });
 
 test('a task finishes its step as the master, before it starts on the next node', async () => {
