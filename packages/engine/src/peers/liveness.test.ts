@@ -59,7 +59,6 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     close: () => Promise.resolve(),
   };
   const events = new EventEmitter<EngineEvents>();
-  const blocked: number[] = [];
   const liveness = new PeerLiveness({
     self,
     clock,
@@ -90,17 +89,14 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     // This node is a learner, so the peer is a quorum by itself.
     configurations: () => [{ version: 1, members: [{ ...peer, role: 'voter' }] } as never],
     up: ({ nodeId }) => said.push(`up ${nodeId}`),
-    down: (nodeId, blockedMs) => {
-      said.push(`down ${nodeId}`);
-      blocked.push(blockedMs);
-    },
+    down: (nodeId) => said.push(`down ${nodeId}`),
     supportChanged: (nodeId) => said.push(`support of ${nodeId}`),
     supportersChanged: () => said.push('supporters'),
   });
   isStarting = false;
   liveness.setPeers([2]);
   liveness.start();
-  return { clock, liveness, blocked, said, sent, records, events, writing, sleep };
+  return { clock, liveness, said, sent, records, events, writing, sleep };
 };
 
 const heartbeat = (seq: number, echo: number): PairMessage => ({
@@ -122,16 +118,6 @@ const meet = ({ liveness }: Rig, from = peer): void => {
 };
 
 describe('a peer', () => {
-  test('may have been blocked since it was last heard, and for good if it is only silent', async () => {
-    const [closing, silent] = [setUp(), setUp()];
-    meet(closing);
-    meet(silent);
-    await closing.clock.advance(70);
-    closing.liveness.disconnected(2, 'closed');
-    await silent.clock.advance(10_000);
-    expect([closing.blocked, silent.blocked]).toEqual([[70], [Infinity]]);
-  });
-
   test('is up once it shows that it hears this node, and down when it is not heard for the duration', async () => {
     const rig = setUp();
     rig.liveness.connected(peer);

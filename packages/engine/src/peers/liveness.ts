@@ -65,8 +65,7 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
   /** Whether large values are on their way to that peer. */
   readonly isSendingBulk: (nodeId: number) => boolean;
   readonly up: (peer: Identity) => void;
-  /** `blockedMs`: for how long the peer's event loop may have been blocked. Infinity if the peer may still run. */
-  readonly down: (nodeId: number, blockedMs: number) => void;
+  readonly down: (nodeId: number) => void;
   /** A peer's support for this node has begun or lapsed. */
   readonly supportChanged: (nodeId: number) => void;
   /** This node or a peer now supports other nodes than before, so other nodes may be able to become leader. */
@@ -86,8 +85,6 @@ interface Peer {
   lastHeartbeat?: PairMessageOf<'Heartbeat'>;
   /** From its last heartbeat over any connection. 0: the heartbeat named no version. */
   sqliteVersion?: number;
-  /** When its last heartbeat or answer arrived. */
-  heardMs?: number;
   /** When `dataArrived` was last called for it. */
   dataMs?: number;
 }
@@ -156,7 +153,7 @@ export class PeerLiveness implements Due {
       this.links.roundTrips.forget(peer.nodeId);
       this.links.loss.forget(peer.nodeId);
       this.disks.forget(peer.nodeId);
-      this.#down(peer, 'it is no longer a member', Infinity, true);
+      this.#down(peer, 'it is no longer a member', true);
     }
   }
 
@@ -295,7 +292,7 @@ export class PeerLiveness implements Due {
     peer.identity = undefined;
     this.links.loss.forget(nodeId);
     this.disks.forget(nodeId);
-    this.#down(peer, reason, this.#parts.clock.monotonicMs() - (peer.heardMs ?? -Infinity), isDeliberate);
+    this.#down(peer, reason, isDeliberate);
   }
 
   received(from: Identity, message: PairMessage): void {
@@ -305,7 +302,6 @@ export class PeerLiveness implements Due {
     const isFirst = !peer.heard;
     peer.heard = true;
     const readingMs = this.#parts.clock.monotonicMs();
-    peer.heardMs = readingMs;
     this.support.receive(from, message, readingMs);
     if (message.kind === 'DropSupport') this.#parts.absences.announcedStop(from);
     if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot) {
@@ -469,11 +465,11 @@ export class PeerLiveness implements Due {
     this.#parts.up(identity);
   }
 
-  #down(peer: Peer, reason: string, blockedMs = Infinity, isDeliberate = false): void {
+  #down(peer: Peer, reason: string, isDeliberate = false): void {
     if (!peer.up) return;
     peer.up = false;
     const isRoutine = this.#parts.absences.down(peer.nodeId, reason, isDeliberate);
     this.#parts.telemetry.emit('peerDown', { nodeId: peer.nodeId, reason }, isRoutine);
-    this.#parts.down(peer.nodeId, blockedMs);
+    this.#parts.down(peer.nodeId);
   }
 }

@@ -65,8 +65,7 @@ export interface Services {
   /** The directory has a new entry for some group of the cluster. */
   listed(group: GroupInfo): void;
   peerUp(peer: Identity): void;
-  /** `blockedMs`: for how long the peer's event loop may have been blocked. */
-  peerDown(nodeId: number, blockedMs: number): void;
+  peerDown(nodeId: number): void;
   received(from: number, message: ForwardMessage): void;
   /** Lets the calls under way finish. Undefined if there is nothing to wait for. */
   drain(drainMs: number): Promise<void> | undefined;

@@ -24,7 +24,7 @@ export class Feed {
   readonly #failed: (failure: Failure) => void;
   readonly #around: <T>(body: () => T, mayHang: boolean) => T;
   /** Those of its functions that may hang. */
-  readonly #suspects: ReadonlySet<unknown>;
+  readonly #mayHang: ReadonlySet<unknown>;
 
   /** `around` calls each of the user's functions, and may stop it. @throws GaiosError UNKNOWN_NAME */
   constructor(
@@ -41,7 +41,7 @@ export class Feed {
     this.isByPrefix = this.#member.isByPrefix;
     this.hasFilter = this.#member.filter !== undefined;
     const { by, key, filter } = this.#member;
-    this.#suspects = new Set([by, key, filter].filter((each) => each !== undefined && mayHang(each)));
+    this.#mayHang = new Set([by, key, filter].filter((each) => each !== undefined && mayHang(each)));
   }
 
   /** What `key` and `filter` get to know about a watcher. */
@@ -82,7 +82,7 @@ export class Feed {
     const name = this.#name;
     try {
       return followLateWork({ member: ['feed', className, name], observer: { failed: this.#failed } }, () =>
-        this.#around(body, this.#suspects.has(called)),
+        this.#around(body, this.#mayHang.has(called)),
       );
     } catch (cause) {
       this.#failed({ name, message: `the feed ${className}.${name} threw: ${reasonOf(cause)}`, cause });

@@ -47,7 +47,6 @@ interface Note extends Omit<UnfinishedHandler, 'isCertain' | 'kind'> {
   readonly isLimited?: boolean;
   /** Whether the handler had run for a second. */
   readonly isLong?: boolean;
-  readonly input?: string;
   /** The run whose late work has hung. Gaios 0.4.0 must not take it for a handler that has not finished. */
   readonly lateWorkOf?: LateRun;
   readonly earlier?: readonly Hang[];
@@ -71,7 +70,7 @@ export class ProcessWatchdog implements Watchdog {
 
   readonly unfinished: UnfinishedHandler | undefined;
   readonly hangs: readonly Hang[] = [];
-  /** The name of the symbol under which the thread finds the function of `whenBlocked` in `process`. */
+  /** The name of the symbol under which the thread finds `#whoseLateWork` in `process`. */
   readonly #whoseKey: string;
   readonly #parts: ProcessWatchdogParts;
   readonly #shared = sharedIn(new SharedArrayBuffer(SHARED_BYTES));
@@ -104,7 +103,6 @@ export class ProcessWatchdog implements Watchdog {
       kind,
       isLimited,
       isLong,
-      input,
       earlier = [],
       lateWorkOf,
       ...run
@@ -120,17 +118,7 @@ export class ProcessWatchdog implements Watchdog {
     if (isOfHandler(kind)) this.unfinished = { ...run, kind, isCertain };
     // Healthy code may have been running when the process was killed for another reason.
     else if (limitMs !== undefined || isLong === true)
-      this.hangs = [{ groupIdx, smId, kind, name, isUnstoppable, input }, ...earlier].slice(0, HANGS_MAX);
-  }
-
-  whenBlocked(whose: (blockedMs: number) => Hang | undefined): boolean {
-    if (this.#parts.limits.handlerMs === Infinity) return false;
-    const value = (blockedMs: number): object | undefined => {
-      const late = lateWorkLabel() as { readonly watchdog: Watchdog; readonly run: LateRun } | undefined;
-      if (late === undefined) return whose(blockedMs);
-      return late.watchdog === this ? { kind: 'callback', lateWorkOf: late.run } : undefined;
-    };
-    return Reflect.defineProperty(process, Symbol.for(this.#whoseKey), { value, configurable: true });
+      this.hangs = [{ groupIdx, smId, kind, name, isUnstoppable }, ...earlier].slice(0, HANGS_MAX);
   }
 
   began(run: HandlerRun, entry: Uint8Array): void {
@@ -200,6 +188,12 @@ export class ProcessWatchdog implements Watchdog {
     this.#wakeThread();
   }
 
+  /** The thread calls this in the midst of code that blocks the event loop. */
+  readonly #whoseLateWork = (): object | undefined => {
+    const late = lateWorkLabel() as { readonly watchdog: Watchdog; readonly run: LateRun } | undefined;
+    return late?.watchdog === this ? { kind: 'callback', lateWorkOf: late.run } : undefined;
+  };
+
   #wakeThread(): void {
     const { words } = this.#shared;
     if (Atomics.compareExchange(words, SLEEP, 1, 0) === 1) Atomics.notify(words, SLEEP);
@@ -234,6 +228,8 @@ export class ProcessWatchdog implements Watchdog {
       worker.on('error', failed).unref();
       this.#thread = { fd, worker };
       if (isMainThread && limits.handlerMs < Infinity && process.features.inspector) {
+        const whose = { value: this.#whoseLateWork, configurable: true };
+        Reflect.defineProperty(process, Symbol.for(this.#whoseKey), whose);
         // The very first run may block the loop.
         this.#beat();
         this.#beats = setInterval(() => this.#beat(), Math.min(1000, limits.handlerMs / 4)).unref();

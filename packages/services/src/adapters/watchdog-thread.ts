@@ -27,8 +27,6 @@ export const KINDS = [
   'schema',
   'migration',
   'feed',
-  'hook',
-  'performer',
   'key function',
   'callback',
 ] as const;
@@ -182,7 +180,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
     async inspectNode(): Promise<{ stack: string[]; hang: Hang | undefined } | undefined> {
       const session = new (process.getBuiltinModule('node:inspector').Session)();
       const urls = new Map<string, string>();
-      const expression = `process[Symbol.for(${JSON.stringify(whoseKey)})]?.(${blocked.polls * POLL_MS})`;
+      const expression = `process[Symbol.for(${JSON.stringify(whoseKey)})]?.()`;
       let hang: Hang | undefined;
       let timer: NodeJS.Timeout | undefined;
       session.connectToMainThread();
@@ -230,7 +228,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       const found = await thread.inspectNode().catch(() => {});
       if (found === undefined || blocked.at !== thread.progress()) return;
       const { stack, hang } = found;
-      const facts = { ...hang, input: undefined, durationMs: blocked.polls * POLL_MS, stack };
+      const facts = { ...hang, durationMs: blocked.polls * POLL_MS, stack };
       if (++blocked.stacks === 1) await thread.log('error', 'the event loop is blocked', facts);
       // Many short callbacks can block the loop together, so a run must be found twice.
       const isSame = hang !== undefined && JSON.stringify(hang) === blocked.by;

@@ -17,16 +17,13 @@ export interface HandlerRun {
 
 /** Users' code that cannot be given up or skipped. A watchdog can only end the process, and say where it was. */
 export interface OtherRun extends Pick<HandlerRun, 'groupIdx' | 'smId' | 'name'> {
-  readonly kind:
-    'view' | 'schema' | 'migration' | 'feed' | 'hook' | 'performer' | 'key function' | 'callback';
+  readonly kind: 'view' | 'schema' | 'migration' | 'feed' | 'key function' | 'callback';
 }
 
 /** Code in which a process has ended. A `callback` is any code that belongs to no known run. */
 export interface Hang extends OtherRun {
   /** A time limit does not help: it has hung in spite of one, or in its late work. */
   readonly isUnstoppable?: boolean;
-  /** The digest of its input, if it hung after an `await` or in a callback. */
-  readonly input?: string | undefined;
 }
 
 export interface UnfinishedHandler extends HandlerRun {
@@ -46,8 +43,6 @@ export interface Watchdog {
   readonly unfinished: UnfinishedHandler | undefined;
   /** The other code that has ended the last processes, since one has ended outside of all users' code. */
   readonly hangs?: readonly Hang[];
-  /** `whose` is called in the midst of code that blocks the event loop. Returns false if the loop is not watched. */
-  whenBlocked?(whose: (blockedMs: number) => Hang | undefined): boolean;
   /** Called before each handler, so it must be fast. `entry` has the nonce. Neither argument may be kept after `ended`. */
   began(run: HandlerRun, entry: Uint8Array): void;
   beganOther?(run: OtherRun, isLimited?: boolean): void;

@@ -41,7 +41,7 @@ export class ClientPort {
     this.#options = options;
     this.#version = version;
     const log = new SparseLog({ clock, telemetry: runtime.telemetry });
-    const hooks = new Hooks(options, clock, log, runtime.services.userCode);
+    const hooks = new Hooks(options, clock, log);
     this.#parts = {
       clock,
       hooks,

@@ -1,7 +1,7 @@
 /** Each time limit starts a thread, which takes longer than a call. So no ordinary call may need one, even under a release. */
 
 import { Script } from 'node:vm';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { connect } from '../../../client/src/index.ts';
 import { StrictMachine } from '../../../node/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
@@ -14,7 +14,6 @@ import {
   ReplicatedMap,
 } from '../../../recipes/src/index.ts';
 import { freePort } from '../../../../test/support/ports.ts';
-import { UserCode } from '../../src/machines/hangs/user-code.ts';
 import { release, TABLE, titles } from '../releases/fleet.ts';
 
 const CHAT = `class Chat extends StrictMachine {
@@ -29,11 +28,10 @@ const CHAT = `class Chat extends StrictMachine {
   mail = this.effect();
 }`;
 
-let [node, client, address, userCode] = [];
+let [node, client, address] = [];
 const runs = jest.spyOn(Script.prototype, 'runInContext');
 
 beforeAll(async () => {
-  const used = jest.spyOn(UserCode.prototype, 'run');
   address = `127.0.0.1:${await freePort()}`;
   node = await runAlone({
     machines: release(CHAT, titles([TABLE], 2)),
@@ -43,7 +41,6 @@ beforeAll(async () => {
   client = await connect(address, { token: 'any' });
   closesLater(() => client.close());
   await chat().post('a');
-  [userCode] = used.mock.contexts;
 }, 60_000);
 afterAll(async () => {
   jest.restoreAllMocks();
@@ -125,27 +122,6 @@ const CALLS = {
 
 test.each(Object.entries(CALLS))('%s starts no thread', async (_, call) => {
   expect(await threadsOf(() => call(client))).toBe(0);
-});
-
-describe('after a peer has fallen silent', () => {
-  const peer = { nodeId: 2, storageId: 'disk', boot: 1 };
-  const command = () => client.machine(2).add('z');
-  beforeAll(() => {
-    userCode.peerUp(peer);
-    userCode.peerDown(2, Infinity);
-  });
-
-  test("a user's schema and hook have the limit, and Gaios's own schema has none", async () => {
-    expect(await threadsOf(command)).toBe(2);
-    expect(await threadsOf(() => node.machine(MapMachine).get({ key: 'k' }))).toBe(0);
-  });
-
-  test('the limits end when the same process answers again, and not when another does', async () => {
-    userCode.peerUp({ ...peer, boot: 2 });
-    expect(await threadsOf(command)).toBe(2);
-    userCode.peerUp(peer);
-    expect(await threadsOf(command)).toBe(0);
-  });
 });
 
 test('a function of a feed that calls other code keeps its limit', async () => {

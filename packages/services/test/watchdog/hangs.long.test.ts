@@ -1,6 +1,7 @@
 /** Users' code that hangs outside the log, in real processes (docs/failures.md, "Other code that hangs"). */
 
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,9 +14,9 @@ jest.setTimeout(120_000);
 const HANG = `const hang = (text, where) => { while (text === where); return true; };`;
 const MACHINES = `import { StrictMachine } from 'gaios';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
+import { z } from '${createRequire(import.meta.url).resolve('zod')}';
 ${HANG}
-const text = { '~standard': { version: 1, vendor: 'test', validate: (value) =>
-  value.startsWith('late') ? Promise.resolve().then(() => hang(value, 'late-schema') && { value }) : hang(value, 'schema') && { value } } };
+const text = z.string().regex(/^(?!(a+)+$)/);
 export class Notes extends StrictMachine {
   static smId = 1;
   state = {};
@@ -32,30 +33,18 @@ export class Rows extends StrictSqliteMachine {
   add = this.command(text, (note) => void this.emit(note));
   all = this.feed(() => this.database.value('WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n'));
 }`;
+/** Each of the three functions blocks for longer than `handlerLimitMs` if it gets its own name. */
 const SERVER = `import { Notes } from './machines.mjs';
-${HANG}
-export const machines = new URL('./machines.mjs', import.meta.url);
-export const authenticate = ({ token }) => hang(token, 'authenticate') && { subject: 'ann' };
-export const authorize = ({ argument }) => hang(argument, 'authorize');
-export const performers = [[Notes, 'mail', (note) => hang(note, 'performer')]];`;
-
-const ASYNC_SERVER = `import { Notes } from './machines.mjs';
-${HANG}
-export const machines = new URL('./machines.mjs', import.meta.url);
-let node;
-export const start = (started) => void (node = started);
-export const authenticate = async ({ token }) => {
-  await null;
-  if (token === 'late-authenticate') /^(a+)+$/.test('a'.repeat(60) + '!');
-  return { subject: 'ann' };
-};
-export const authorize = async ({ argument }) => {
-  await node.machine(Notes).find('rights');
-  while (argument === 'late-authorize') await null;
+const block = (text, where) => {
+  if (text !== where) return true;
+  for (const endMs = Date.now() + 1000; Date.now() < endMs; );
+  console.log(where, 'has finished');
   return true;
 };
-export const performers = [[Notes, 'mail', (note) =>
-  new Promise((resolve) => setTimeout(() => resolve(hang(note, 'late-performer') && console.log('sent', note))))]];`;
+export const machines = new URL('./machines.mjs', import.meta.url);
+export const authenticate = ({ token }) => block(token, 'authenticate') && { subject: 'ann' };
+export const authorize = ({ argument }) => block(argument, 'authorize');
+export const performers = [[Notes, 'mail', (note) => block(note, 'performer')]];`;
 
 let folder: string;
 let ports: number[];
@@ -105,11 +94,8 @@ const watch = async (smId, id = 1) => {
 };
 
 test.each([
-  ['schema', 'add', () => call('1/add', 'schema'), 'INVALID_ARGUMENT'],
+  ['schema', 'add', () => call('1/add', `${'a'.repeat(60)}!`), 'INVALID_ARGUMENT'],
   ['view', 'find', () => call('1/find', 'view'), 'MACHINE_QUERY_FAILED'],
-  ['hook', 'authenticate', () => call('1/add', 'authenticate'), 'UNAUTHENTICATED'],
-  ['hook', 'authorize', () => call('1/add', 'authorize'), 'FORBIDDEN'],
-  ['performer', 'mail', () => call('1/add', 'performer'), '{'],
 ])('the %s %s ends one process by name, and the next one stops it', async (kind, name, provoke, answer) => {
   const first = await serve();
   await provoke();
@@ -121,28 +107,13 @@ test.each([
   expect(await call('1/find', 'harmless')).toContain('"result":true');
 });
 
-test('code that hangs after an await ends one process, and later ones refuse only that input', async () => {
-  writeFileSync(join(folder, 'server.mjs'), ASYNC_SERVER);
-  const provoke = async (text) => {
-    const server = await serve(1, [1], 300);
-    expect(await call('1/add', text)).not.toContain('error');
-    expect(await server.ended).toBe('SIGKILL');
-    expect(readFileSync(join(folder, '1/watchdog.json'), 'utf8')).not.toContain(text);
-    return server.err;
-  };
-  // Earlier versions follow code only after a first hang.
-  if (Number.parseInt(process.versions.node, 10) < 24) await provoke('late-schema');
-  expect(await provoke('late-schema')).toContain('"kind":"schema","name":"add"');
-  expect(await provoke('late-authorize')).toContain('"kind":"hook","name":"authorize"');
-  expect(await provoke('late-authenticate')).toContain('"kind":"hook","name":"authenticate"');
-  expect(await provoke('late-performer')).toContain('"kind":"performer","name":"mail"');
-  const last = await serve();
-  await last.prints('a performer is not run');
-  expect(await call('1/add', 'late-schema')).toContain('INVALID_ARGUMENT');
-  expect(await call('1/add', 'late-authorize')).toContain('FORBIDDEN');
-  expect(await call('1/add', 'late-authenticate')).toContain('UNAUTHENTICATED');
-  await call('1/add', 'late-but-harmless');
-  await last.prints('sent late-but-harmless');
+test('hooks and performers that block for longer than the limit run to their end', async () => {
+  const server = await serve(1, [1], 500);
+  for (const name of ['authenticate', 'authorize', 'performer']) {
+    expect(await call('1/add', name)).not.toMatch(/error|down/);
+    await server.prints(`${name} has finished`);
+  }
+  expect(await call('1/find', 'harmless')).toContain('"result":true');
 });
 
 test('late work that hangs gets its view refused, and its command given up', async () => {
@@ -167,14 +138,4 @@ test('a feed is stopped at once, and one that hangs in SQL is refused by the nex
   const last = await serve();
   expect(await watch(2)).toContain('MACHINE_QUERY_FAILED');
   await last.prints('no time limit can stop it');
-});
-
-test('the other nodes survive the call that has ended one', async () => {
-  const [first] = await Promise.all([1, 2, 3].map((id, _, ids) => serve(id, ids)));
-  for (const id of [1, 2, 3]) while ((await call('1/add', 'harmless', id)).includes('error'));
-  void call('1/add', 'schema');
-  await Promise.race([first.ended, first.prints('was stopped').catch(() => {})]);
-  await first.signal('SIGKILL');
-  while ((await call('1/add', 'harmless', 2)).includes('error'));
-  expect(await call('1/add', 'schema', 2)).toContain('TIME_LIMIT');
 });

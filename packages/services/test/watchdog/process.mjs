@@ -57,7 +57,6 @@ else
   );
 if (what === 'loop' || what === 'view' || what === 'trial') loop();
 if (what === 'late') {
-  watchdog.whenBlocked(() => {});
   const late = followLateWork({}, () => Promise.resolve().then(loop));
   watchdog.ended();
   await late;

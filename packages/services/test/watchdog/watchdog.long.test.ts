@@ -125,7 +125,7 @@ test('a view ends the process too, but is only logged', () => {
   expect([next(), logged]).toEqual([undefined, [expect.objectContaining({ kind: 'view', name: 'läuten' })]]);
 });
 
-test('a view that had only just begun when its process was killed is not suspect', () => {
+test('a view that had only just begun when its process was killed gets no time limit', () => {
   run('killed view');
   expect([opened().hangs, logged.length]).toEqual([[], 1]);
 });

@@ -5,7 +5,9 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { isThenable } from '@gaios/engine/internal';
-import { IS_STORAGE_CHEAP } from '../async-storage.ts';
+
+/** Before Node.js 24, `AsyncLocalStorage` slows every promise of the process while it is enabled. */
+const IS_STORAGE_CHEAP = Number.parseInt(process.versions.node, 10) >= 24;
 
 export class SchemaCalls {
   readonly #storage = new AsyncLocalStorage<{ lane: string | undefined } | undefined>();

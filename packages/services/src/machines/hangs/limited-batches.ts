@@ -1,5 +1,5 @@
 /**
- * Runs the calls of a suspect function that arrive together under one time limit. Each limit starts a thread, which
+ * Runs the calls of a key function that arrive together under one time limit. Each limit starts a thread, which
  * takes longer than most calls. The busier a node is, the more calls share that cost.
  */
 
@@ -18,18 +18,18 @@ interface Job {
 type Limit = (body: () => void) => void;
 
 export class LimitedBatches {
-  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #clock: Pick<Clock, 'monotonicMs' | 'defer'>;
   readonly #waiting = new Map<string, Job[]>();
 
-  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'defer'>) {
     this.#clock = clock;
   }
 
-  /** `key` names the function. Its first call decides by `later` when the batch is closed. */
-  add<T>(key: string, body: () => T, limit: Limit, later: (run: () => void) => void): Promise<Awaited<T>> {
+  /** `key` names the function. The batch is closed at the end of this turn of the event loop. */
+  add<T>(key: string, body: () => T, limit: Limit): Promise<Awaited<T>> {
     if (!this.#waiting.has(key)) {
       this.#waiting.set(key, []);
-      later(() => this.#run(key, limit));
+      this.#clock.defer(() => this.#run(key, limit));
     }
     return new Promise((resolve, reject) => this.#waiting.get(key)!.push({ body, resolve, reject } as Job));
   }

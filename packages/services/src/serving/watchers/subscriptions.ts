@@ -193,7 +193,7 @@ export class Subscriptions implements Due {
 
   #hold({ definition, name, argument, caller }: Watcher): Held {
     const around = <T>(body: () => T, mayHang: boolean): T =>
-      this.#machine.runUserCode('feed', name, body, definition, mayHang);
+      this.#machine.runFeed(name, body, definition, mayHang);
     const index = this.#indexes.get(name) ?? new FeedIndex(new Feed(definition, name, this.#failed, around));
     const watcher = index.feed.watcherOf(argument, caller);
     const key = index.feed.keyOf(watcher);
