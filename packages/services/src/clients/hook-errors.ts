@@ -1,4 +1,4 @@
-/** Tells from its code what an error of `authenticate` or `authorize` means. Its text may quote the client, and never counts. */
+/** Tells from its name and code what an error of `authenticate` or `authorize` means. Its text may quote the client, and never counts. */
 
 /**
  * The hook could not decide. By code and not by class, since a module may import another copy of Gaios. A wrong guess
@@ -17,6 +17,7 @@ const OUTAGES: ReadonlySet<unknown> = new Set([
   'NOT_EXECUTED',
   'OUTCOME_UNKNOWN',
   'NO_SPACE',
+  'ABORTED',
   // Sockets, DNS and `fetch`.
   'ECONNREFUSED',
   'ECONNRESET',
@@ -30,17 +31,23 @@ const OUTAGES: ReadonlySet<unknown> = new Set([
   'UND_ERR_CONNECT_TIMEOUT',
   'UND_ERR_HEADERS_TIMEOUT',
   'UND_ERR_BODY_TIMEOUT',
-  DOMException.TIMEOUT_ERR,
+  // The timeout and the cancellation of axios.
+  'ECONNABORTED',
+  'ERR_CANCELED',
   // jose could not fetch the key set. It has other codes for everything that is wrong with a token.
   'ERR_JOSE_GENERIC',
   'ERR_JWKS_TIMEOUT',
   'ERR_JWKS_INVALID',
 ]);
 
+/** The names that the web platform gives to a timeout and an abort. Node.js and most libraries use them, too. */
+const INTERRUPTIONS: ReadonlySet<unknown> = new Set(['TimeoutError', 'AbortError']);
+
 /** Also ends a cycle. */
 const CAUSES_MAX = 4;
 
 interface Thrown {
+  readonly name?: unknown;
   readonly code?: unknown;
   readonly cause?: unknown;
   readonly payload?: { readonly exp?: unknown } | null;
@@ -53,12 +60,17 @@ export const causesOf = (error: unknown, left = CAUSES_MAX): unknown[] =>
   error === undefined || left === 0 ? [] : [error, ...causesOf(fieldsOf(error).cause, left - 1)];
 
 /** The outermost code counts, so a hook can wrap an outage in a refusal. */
-export const isOutage = (error: unknown): boolean =>
-  OUTAGES.has(
-    causesOf(error)
-      .map((each) => fieldsOf(each).code)
-      .find((code) => code !== undefined),
-  );
+export const isOutage = (error: unknown): boolean => {
+  for (const { name, code } of causesOf(error).map(fieldsOf)) {
+    if (INTERRUPTIONS.has(name)) return true;
+    if (code !== undefined) return OUTAGES.has(code);
+  }
+  return false;
+};
+
+/** Whether the error itself says that the client is refused. */
+export const isRefusal = (error: unknown): boolean =>
+  fieldsOf(error).code === 'UNAUTHENTICATED' || expiryIn(error) !== undefined;
 
 /** When the token expired, in ms, if jose has refused it for that. jose checks the signature first. */
 export const expiryIn = (error: unknown): number | undefined => {

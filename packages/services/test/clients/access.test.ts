@@ -85,6 +85,42 @@ describe('a caller that stays connected', () => {
     expect(await readAfter(2)).toBe('UNAVAILABLE');
   });
 
+  test.each([
+    ['fetch', new DOMException('aborted', 'AbortError')],
+    ['AbortSignal.timeout', new DOMException('timed out', 'TimeoutError')],
+    ['node:http', Object.assign(new Error(), { name: 'AbortError', code: 'ABORT_ERR' })],
+    ['axios', Object.assign(new Error(), { code: 'ECONNABORTED' })],
+    ['a wrapper', new Error('no user', { cause: Object.assign(new Error(), { name: 'TimeoutError' }) })],
+  ])('stays through a timeout or an abort of %s', async (_, error) => {
+    const { provider, readAfter } = await signIn();
+    provider.lookUp = () => Promise.reject(error);
+    expect(await readAfter(21)).toEqual({ subject: 'ann' });
+  });
+
+  const answerAfter = ({ clock }, ms: number, error?: Error) =>
+    new Promise((resolve, reject) =>
+      clock.setTimer(ms, () => (error ? reject(error) : resolve({ subject: 'ann' }))),
+    );
+
+  test('stays through an error of any form that comes late, for a quarter of an hour', async () => {
+    const { cluster, provider, readAfter } = await signIn();
+    provider.lookUp = () => answerAfter(cluster, 500, new Error('the provider is too slow'));
+    expect(await readAfter(14)).toEqual({ subject: 'ann' });
+    expect(await readAfter(2)).toBe('UNAUTHENTICATED');
+  });
+
+  test.each([
+    ['at once', 0, 0, new Error('revoked')],
+    ['as slowly as the provider always answers', 400, 500, new Error('revoked')],
+    ['late, with the code of a refusal', 0, 500, new GaiosError('UNAUTHENTICATED', 'revoked')],
+  ])('is refused by an error that is thrown %s', async (_, usualMs, errorMs, error) => {
+    const { cluster, provider, readAfter } = await signIn();
+    provider.lookUp = () => answerAfter(cluster, usualMs);
+    expect(await readAfter(6)).toEqual({ subject: 'ann' });
+    provider.lookUp = () => answerAfter(cluster, errorMs, error);
+    expect(await readAfter(5)).toBe('UNAUTHENTICATED');
+  });
+
   test('is not asked about after it has left', async () => {
     const { cluster, provider } = await signIn();
     await cluster.advance(11 * MINUTE_MS);
