@@ -106,7 +106,12 @@ export const makeListener = (
     clientCertificate: hasAuthority(options) ? 'asked' : 'ignored',
     timeoutMs: HELLO_MS,
     http: { keepAliveTimeout: KEEP_ALIVE_MS },
-    onConnection: (socket) => void (sockets.add(socket) || refuseAsFull(socket)),
+    onConnection: (socket) => {
+      if (sockets.add(socket)) return;
+      // A TLS client would take an answer in plain text for a failed handshake, and would not try again.
+      if (tls === undefined) refuseAsFull(socket);
+      else socket.destroy();
+    },
   });
   tls?.onChange((next) => listener.setTls(next));
   listener.server.on('request', (_, response) => void response.writeHead(404).end());
