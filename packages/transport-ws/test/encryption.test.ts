@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
+import tls, { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterEach, expect, test } from '@jest/globals';
 import { Authority } from '@gaios/test-harness/certificates';
 import { Wiretap } from '@gaios/test-harness/wiretap';
@@ -143,4 +143,20 @@ test('at a port with a secret and a certificate, naming the key proves nothing',
   socket.write('GET / HTTP/1.1\r\nhost: x\r\n\r\n');
   await new Promise((resolve) => socket.on('close', resolve));
   expect([answers, two.metrics.get('turned_away_total why=tls')]).toEqual([[], 1]);
+});
+
+test.each([
+  ['DEFAULT_CIPHERS', 'TLS_AES_256_GCM_SHA384:ECDHE-RSA-AES256-GCM-SHA384'],
+  ['DEFAULT_MAX_VERSION', 'TLSv1.2'],
+  // TLS 1.3 does not have this curve.
+  ['DEFAULT_ECDH_CURVE', 'secp256k1'],
+])('nodes with a secret connect although their process has set tls.%s', async (name, value) => {
+  const before = tls[name];
+  closers.push(() => (tls[name] = before));
+  tls[name] = value;
+  for (const acceptor of [{ secret }, { secret, tls: authority.node(2), acceptsEither: true }]) {
+    const one = await dial(addressOf(await startTwo(acceptor)).address, { secret });
+    await eventually(() => ['up', 'refused'].includes(one.transport.peers()[0].state));
+    expect(one.transport.peers()[0]).toMatchObject({ state: 'up' });
+  }
 });

@@ -7,7 +7,7 @@ import type { TlsOptions } from './types.ts';
 
 /** Why a peer with the same `ca` would refuse the certificate, if it would. Names are not checked. */
 export const whyTlsRefuses = ({ ca, cert, key }: TlsOptions): Promise<string | undefined> => {
-  const options = { ca: trustAnchors(ca), cert, key, minVersion: 'TLSv1.3' } as const;
+  const options = { ca: trustAnchors(ca), cert, key, minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' } as const;
   const [serverEnd, clientEnd] = stream.duplexPair();
   const server = createServer({ ...options, requestCert: true });
   server.emit('connection', serverEnd);

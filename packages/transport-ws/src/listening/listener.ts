@@ -8,7 +8,7 @@ import { createServer as createHttps, type Server as HttpsServer } from 'node:ht
 import type { ListenOptions, Socket } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
 import type { TransportTls } from '../options.ts';
-import { serverPsk, withoutCertificates, type Psk } from '../secrets/psk.ts';
+import { pskProtocol, serverPsk, withoutCertificates, type Psk } from '../secrets/psk.ts';
 import { trustAnchors } from '../tls.ts';
 import { answerPlainHttp } from './plain-http.ts';
 
@@ -100,6 +100,7 @@ export class Listener {
 
   #contextOf({ ca, cert, key }: TransportTls): SecureContextOptions {
     const trusted = this.#options.clientCertificate !== 'ignored' && { ca: trustAnchors(ca) };
-    return { cert, key, ...trusted, minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' };
+    const forKeys = this.#options.keys && pskProtocol;
+    return { cert, key, ...trusted, minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3', ...forKeys };
   }
 }

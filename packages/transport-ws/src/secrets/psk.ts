@@ -28,8 +28,19 @@ export type Mismatch = 'no TLS' | 'no key' | 'certificate';
 /** A key of `pskCallback` goes only with SHA-256. A server that has a certificate would prefer a suite with SHA-384. */
 const cipher = 'TLS_AES_128_GCM_SHA256';
 
+/**
+ * For both sides of a connection with a key. Node.js takes what is not set here from the options of the process, which
+ * are meant for other connections. The suites are the default ones of TLS 1.3, for clients that use a certificate.
+ */
+export const pskProtocol = {
+  minVersion: 'TLSv1.3',
+  maxVersion: 'TLSv1.3',
+  ciphers: `TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:${cipher}`,
+  ecdhCurve: 'auto',
+} satisfies TlsOptions;
+
 /** The empty `ca` saves loading the public authorities. */
-export const withoutCertificates = { ca: [], minVersion: 'TLSv1.3' } satisfies TlsOptions;
+export const withoutCertificates = { ca: [], ...pskProtocol } satisfies TlsOptions;
 
 /** The key that each accepted socket has asked for. */
 const asked = new WeakMap<Socket, Psk>();
