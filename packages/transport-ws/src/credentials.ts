@@ -59,9 +59,21 @@ export class Credentials {
   /** A node that never meets a peer makes no cookie. @throws GaiosError TRANSPORT_INSECURE if it can have none */
   keys(): readonly Psk[] {
     if (!this.usesKeys) return [];
-    if (this.#secrets.length === 0)
-      return (this.#keys ??= [pskOf((this.#cookie = openCookie()).secret, 'peers')]);
+    if (this.#secrets.length === 0) return [pskOf(this.#currentCookie().secret, 'peers')];
     return (this.#keys ??= this.#secrets.map((secret) => pskOf(secret.export(), 'peers')));
+  }
+
+  /**
+   * Reads the cookie for each new connection. The system may clean its temporary folder, and a node that starts
+   * afterwards makes a new cookie. While no cookie can be made, the last one serves.
+   */
+  #currentCookie(): Cookie {
+    try {
+      return (this.#cookie = openCookie());
+    } catch (error) {
+      if (this.#cookie === undefined) throw error;
+      return this.#cookie;
+    }
   }
 
   /** In the order in which they are tried; at least one. Throws as `keys` does. */
