@@ -98,6 +98,31 @@ test.each([
     'a 0 7',
   ],
   [
+    'a library that raises the signal if nobody else listens ends the process after the hand-over',
+    `process.once('SIGTERM', () => process.listenerCount('SIGTERM') === 0 && stop()); node('a', 50, done)`,
+    'a SIGTERM',
+  ],
+  [
+    'also if it cleans up first',
+    `process.once('SIGTERM', () => setTimeout(() => process.listeners('SIGTERM').length === 0 && stop())); node('a', 200, done)`,
+    'a SIGTERM',
+  ],
+  [
+    'a library that goes on listening hears the signal again, and is then alone',
+    `process.on('SIGTERM', () => process.listenerCount('SIGTERM') === 1 && process.exit(3)); node('a', 50, done)`,
+    'a 3',
+  ],
+  [
+    'such a library leaves the signal to a program that listens',
+    `process.once('SIGTERM', () => process.listenerCount('SIGTERM') === 0 && stop()).on('SIGTERM', () => say('own')); node('a', 50, done)`,
+    'own a 7',
+  ],
+  [
+    'the methods of the process are its usual ones after the hand-over',
+    `process.once('SIGTERM', () => {}); node('a', 10, () => setTimeout(() => (say(Object.hasOwn(process, 'listenerCount')), done()), 200))`,
+    'a false 7',
+  ],
+  [
     'a node that has started during the hand-over hears the next signal',
     `node('a', 10, () => (node('b', 10), setTimeout(stop, 200))); process.once('SIGTERM', () => {})`,
     'a b SIGTERM',

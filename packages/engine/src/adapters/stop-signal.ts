@@ -4,6 +4,7 @@
  * container ignores it then, as it would have before. A worker thread gets no signals.
  */
 
+import { stopListeners, watchQuestions } from './signal-questions.ts';
 import { nextTick, systemClock } from './system-ports.ts';
 
 type HandOver = () => Promise<void>;
@@ -15,7 +16,7 @@ type Listener = (() => void) & { readonly [NODES]: Set<HandOver> };
 
 /** Calls `handOver` at the first signal. Returns the function that ends this. */
 export const onStopSignal = (handOver: HandOver): (() => void) => {
-  const listener = process.listeners('SIGTERM').find((each): each is Listener => NODES in each) ?? listen();
+  const listener = stopListeners().find((each): each is Listener => NODES in each) ?? listen();
   let begun: Promise<void> | undefined;
   const once: HandOver = () => (begun ??= handOver());
   const nodes = listener[NODES].add(once);
@@ -50,11 +51,32 @@ const exitHookCount = (): number => {
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
   const finished = new WeakSet<HandOver>();
+  /** A library would have ended the process, if it had not found this listener. */
+  let hasLibraryYielded = false;
+  let unwatch: (() => void) | undefined;
+  // The warnings of the hand-over are printed in the next tick.
+  const raise = (): void => nextTick(() => process.off('SIGTERM', listener).kill(process.pid, 'SIGTERM'));
+  /** Returns whether a library has yielded since the last call. */
+  const endWatching = (): boolean => {
+    const hasYielded = hasLibraryYielded;
+    unwatch?.();
+    unwatch = undefined;
+    hasLibraryYielded = false;
+    return hasYielded;
+  };
   const leave = (): void => {
     if ([...nodes].every((handOver) => finished.has(handOver))) process.off('SIGTERM', listener);
+    if (endWatching()) raise();
   };
   const stop = async (): Promise<void> => {
-    const isHandled = process.listenerCount('SIGTERM') > exitHookCount() + 1;
+    const others = stopListeners().length - 1;
+    const isHandled = others > exitHookCount();
+    // Whoever asks is alone if it was the only other listener, or if all others have gone.
+    if (isHandled)
+      unwatch ??= watchQuestions(() => {
+        const now = stopListeners();
+        hasLibraryYielded ||= now.includes(listener) && (others === 1 || now.length === 1);
+      });
     const pending = [...nodes].filter((handOver) => !finished.has(handOver));
     const handedOver = Promise.allSettled(pending.map(async (handOver) => handOver()));
     // A further signal must wait as well, even if the nodes have begun to close.
@@ -64,10 +86,10 @@ const listen = (): Listener => {
     for (const handOver of pending) finished.add(handOver);
     process.off('exit', warnOfExit);
     release();
-    // The warnings of the hand-over are printed in the next tick.
-    if (!isHandled) nextTick(() => process.off('SIGTERM', listener).kill(process.pid, 'SIGTERM'));
     // Node.js drops a signal that is under way when the last listener goes. A whole turn of the event loop delivers it.
-    else systemClock.defer(() => systemClock.defer(leave));
+    if (isHandled) return systemClock.defer(() => systemClock.defer(leave));
+    endWatching();
+    raise();
   };
   const listener = Object.assign(() => void stop(), { [NODES]: nodes });
   process.prependListener('SIGTERM', listener);
