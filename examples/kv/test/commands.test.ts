@@ -358,6 +358,7 @@ describe('server commands', () => {
       'redis_version:7.0.15',
       'loading:0',
       'role:master',
+      '# Cluster\r\ncluster_enabled:0\r\n',
       'gaios_node_id:1',
       'gaios_group15:leader=1',
     ]) {

@@ -113,6 +113,8 @@ const SECTIONS: Readonly<Record<string, (server: ServerContext) => Section | Pro
     ['total_commands_processed', stats.commands],
   ],
   Replication: replicationSection,
+  // Clients read this to choose their protocol. Every node serves every key, so they need not speak Redis Cluster.
+  Cluster: () => [['cluster_enabled', 0]],
   Keyspace: keyspaceSection,
 };
 
