@@ -8,6 +8,7 @@ import { createTarDecoder, createTarPacker } from 'modern-tar';
 import { reasonOf } from '@gaios/engine/internal';
 import { folderWriter } from './folder-writer.ts';
 import type { BackupWriter } from './ports.ts';
+import { fileOf } from './sparse-entry.ts';
 
 const ZEROS = new Uint8Array(64 * 1024);
 const BLOCK_BYTES = 512;
@@ -67,13 +68,14 @@ export const readTar = async (input: AsyncIterable<Uint8Array>, folder: string):
   try {
     const bytes = ReadableStream.from(archive.pieces());
     for await (const { header, body } of bytes.pipeThrough(createTarDecoder({ strict: true }))) {
-      const name = header.name.replace(/^(\.?\/)+/, '');
+      const file = fileOf(header, body);
+      const name = file.name.replace(/^(\.?\/)+/, '');
       // macOS adds a file `._name` for the attributes of each.
       if (header.type !== 'file' || /^\._[^/]*$/.test(name)) await body.cancel();
       else {
         checkPath(name);
         await writer.discard(name);
-        await writer.put(name, header.size, body);
+        await writer.put(name, file.size, file.pieces);
       }
     }
   } catch (error) {
