@@ -126,6 +126,17 @@ test('speaks TLS, and with an authority needs a certificate', async () => {
     await expect(connect(url, { tls })).rejects.toThrow('needs a client certificate');
 });
 
+test('a client waits for room on a full port with TLS', async () => {
+  const authority = new Authority();
+  const { cert, key } = authority.node(1, ['DNS:localhost']);
+  const clients = { address: 'localhost:0', tls: { cert, key } };
+  const node = await runAlone({ stateMachines, clients, tuning: { clientConnectionsMax: 1 } });
+  const options = { tls: { ca: authority.pem }, timeoutMs: 30_000 };
+  const first = await connect(node.clientUrl, options);
+  setTimeout(() => void first.close(), 500);
+  expect(await (await journalAt(node.clientUrl, options)).append(1)).toBe(1);
+});
+
 test.each([
   [{ allowAnonymous: false }, /clients.token.* is required, also on loopback/],
   [{ allowAnonymous: undefined, server: createServer() }, /clients.token.* is required/],
