@@ -99,6 +99,13 @@ needs('helm', 'kube-apiserver', 'etcd')(
     const { template } = (await stored('apps/v1', 'StatefulSet')).spec;
     expect(Object.keys(data)).toEqual(['admin-token', 'client-token', 'secret']);
 
+    expect(helm(['upgrade', 'gaios', CHART, '--dry-run'], api.kubeconfig)).toContain('kind: StatefulSet');
+    // The clients of this release speak plain text, so an upgrade must not turn TLS on unasked.
+    helm(['install', 'plain', CHART, '--set', 'config.encryptedNetwork=true'], api.kubeconfig);
+    expect(() => helm(['upgrade', 'plain', CHART, '--reset-values'], api.kubeconfig)).toThrow(
+      'the client port needs TLS',
+    );
+
     expect(upgrade('replicas=5')).toContain(
       'gaios member add 5 gaios-4.gaios-peers.test.svc.cluster.local:7100',
     );

@@ -63,18 +63,23 @@ needs('helm')(
   },
 );
 
-needs('helm')('an upgrade, or a Secret of your own, makes that certificate only when asked', () => {
-  for (const flags of [['--is-upgrade'], ['--set', 'secret.existingSecret=mine']]) {
-    const hasCertificate = (value: string): boolean =>
-      JSON.stringify(render(...flags, '--set', value)).includes('gaios-clients-tls');
-    expect(() => render(...flags)).toThrow('the client port needs TLS');
-    const values = [
-      'clients.tls.selfSigned=true',
-      'clients.tls.existingSecret=a',
-      'config.encryptedNetwork=true',
-    ];
-    expect(values.map(hasCertificate)).toEqual([true, false, false]);
-  }
+needs('helm')('an upgrade that is only rendered has the objects of an installation', () => {
+  const namesOf = (...flags: string[]) =>
+    render(...flags).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+  expect(namesOf('--is-upgrade')).toEqual(namesOf());
+});
+
+needs('helm')('with a Secret of your own, the chart makes that certificate only when asked', () => {
+  const flags = ['--set', 'secret.existingSecret=mine'];
+  const hasCertificate = (value: string): boolean =>
+    JSON.stringify(render(...flags, '--set', value)).includes('gaios-clients-tls');
+  expect(() => render(...flags)).toThrow('the client port needs TLS');
+  const values = [
+    'clients.tls.selfSigned=true',
+    'clients.tls.existingSecret=a',
+    'config.encryptedNetwork=true',
+  ];
+  expect(values.map(hasCertificate)).toEqual([true, false, false]);
   expect(() => render('--set', 'clients.tls.selfSigned=true,clients.tls.existingSecret=a')).toThrow(
     'only one',
   );

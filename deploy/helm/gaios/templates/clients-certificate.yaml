@@ -3,8 +3,10 @@
 {{- $secret := include "gaios.clientTlsSecret" . }}
 {{- $data := (lookup "v1" "Secret" .Release.Namespace $secret).data }}
 {{- if not $data }}
+{{- /* `lookup` finds nothing in `helm template` and in a dry run. A real upgrade finds the ConfigMap of the release. */}}
+{{- $isRunning := and .Release.IsUpgrade (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
 {{- /* Running clients would be cut off by a port that begins to speak TLS, and a tool that only renders would make a new certificate each time. */}}
-{{- if and (not ((.Values.clients).tls).selfSigned) (or .Release.IsUpgrade .Values.secret.existingSecret) }}
+{{- if and (not ((.Values.clients).tls).selfSigned) (or $isRunning .Values.secret.existingSecret) }}
 {{- fail "the client port needs TLS, and its clients must connect with wss://. Set clients.tls.existingSecret, or clients.tls.selfSigned=true to let the chart make a certificate. If a service mesh or the network encrypts all traffic between the pods and their clients, set config.encryptedNetwork=true instead (deploy/helm/gaios/README.md, \"Clients\")" }}
 {{- end }}
 {{- $service := printf "%s.%s" $name .Release.Namespace }}
