@@ -8,7 +8,7 @@ import { createTarDecoder, createTarPacker } from 'modern-tar';
 import { reasonOf } from '@gaios/engine/internal';
 import { folderWriter } from './folder-writer.ts';
 import type { BackupWriter } from './ports.ts';
-import { fileOf } from './sparse-entry.ts';
+import { fileOf } from '../adapters/sparse-entry.ts';
 
 const ZEROS = new Uint8Array(64 * 1024);
 const BLOCK_BYTES = 512;

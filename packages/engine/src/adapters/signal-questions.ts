@@ -3,12 +3,12 @@
  * nodes, and does nothing. That listener cannot hide, since the library would then cut the hand-over short.
  */
 
+import { EventEmitter } from 'node:events';
+
 const QUESTIONS = ['listenerCount', 'listeners', 'rawListeners'] as const;
 
-const { listeners } = process;
-
 /** The listeners for SIGTERM. `watchQuestions` does not count this as a question. */
-export const stopListeners = (): object[] => Reflect.apply(listeners, process, ['SIGTERM']) as object[];
+export const stopListeners = (): object[] => EventEmitter.prototype.listeners.call(process, 'SIGTERM');
 
 /** Calls `asked` whenever somebody asks the process who listens for SIGTERM. Returns the function that ends this. */
 export const watchQuestions = (asked: () => void): (() => void) => {

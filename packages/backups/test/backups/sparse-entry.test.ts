@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, expect, test } from '@jest/globals';
 import { packTar } from 'modern-tar';
-import { readTar } from './tar.ts';
+import { readTar } from '../../src/backups/tar.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'gaios-sparse-'));
 afterAll(() => rmSync(root, { recursive: true }));
