@@ -16,6 +16,7 @@ import { BaseSQLiteDatabase, SQLiteTransaction } from 'drizzle-orm/sqlite-core';
 
 import type { RunResult, SqlValue, StrictDatabase } from './base/machine-database.ts';
 import { MachineDialect } from './drizzle/dialect.ts';
+import { keepDigitsInSession } from './drizzle/large-integers.ts';
 import { preparerOfDialect, type Prepare } from './drizzle/prepare.ts';
 import { watcherOf } from './drizzle/unrun-queries.ts';
 
@@ -41,6 +42,7 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
   const logger = config.logger === true ? new DefaultLogger() : config.logger;
   const client = clientOf(database) as never;
   const session = new BetterSQLiteSession<Schema, Tables>(client, dialect, schema, logger ? { logger } : {});
+  keepDigitsInSession(session, dialect);
 
   // Drizzle's own class would send SAVEPOINT, which a handler may not.
   class Transaction extends SQLiteTransaction<'sync', RunResult, Schema, Tables> {}

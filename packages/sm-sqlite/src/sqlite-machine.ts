@@ -142,7 +142,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
       store.createTables();
       const execute = (): unknown =>
         this.#replica.execute(store, value, nowMs, instanceId, batchIndex, clusterVersion);
-      const reply = clusterVersion === 1 ? asOldEntry(execute) : execute();
+      const reply = clusterVersion === undefined ? execute() : asOldEntry(clusterVersion, execute);
       store.end();
       return reply;
     });

@@ -31,12 +31,17 @@ export const noteQuery = (query: BuiltQuery): (() => void) => {
 /** Tells the adapter that the running entry is from before cluster version 2, so its prepared queries must run as they did then. */
 noteQuery.isOldEntry = false;
 
-export const asOldEntry = <T>(execute: () => T): T => {
-  noteQuery.isOldEntry = true;
+/** Tells the adapter to keep the digits of large integers, as it does from cluster version 3. Gaios 0.12.0 lacks this property. */
+noteQuery.keepsDigits = true;
+
+export const asOldEntry = <T>(clusterVersion: 1 | 2, execute: () => T): T => {
+  noteQuery.isOldEntry = clusterVersion === 1;
+  noteQuery.keepsDigits = false;
   try {
     return execute();
   } finally {
     noteQuery.isOldEntry = false;
+    noteQuery.keepsDigits = true;
   }
 };
 

@@ -1,7 +1,7 @@
 /** The part of Drizzle that writes SQL, extended to refuse the statements that would be wrong in a machine. */
 
-import { getTableColumns, getTableName, is, Param, SQL } from 'drizzle-orm';
-import type { Column, QueryWithTypings, Table, UpdateSet } from 'drizzle-orm';
+import { getTableColumns, getTableName, is, Many, Param, SQL } from 'drizzle-orm';
+import type { BuildRelationalQueryResult, Column, QueryWithTypings, Table, UpdateSet } from 'drizzle-orm';
 import { SQLiteSyncDialect } from 'drizzle-orm/sqlite-core';
 import type { SQLiteDialectConfig, SQLiteInsertConfig, SQLiteTable } from 'drizzle-orm/sqlite-core';
 
@@ -10,11 +10,18 @@ import type { StrictDatabase } from '../base/machine-database.ts';
 /** The most parameters that SQLite allows in a statement. */
 const PARAMETERS_MAX = 32_766;
 
+/** The columns and relations of a relational query, in the order of its result. */
+export type RelationalSelection = BuildRelationalQueryResult['selection'];
+
 export class MachineDialect extends SQLiteSyncDialect {
   /** Drizzle is turning a query into text and parameters. */
   isWritingSql = false;
   /** Drizzle calls `$onUpdate` even for a column that is given a value. It drops that result, so the call may read the clock. */
   isCallingOnUpdate = false;
+  /** What each relational query selects, by its SQL and by the text and parameters that are made of it. */
+  readonly selections: WeakMap<object, RelationalSelection> = new WeakMap();
+  /** The selections of the relations that give a list of rows. Any other relation gives one row. */
+  readonly listsOfRows: WeakSet<RelationalSelection> = new WeakSet();
   readonly #database: () => StrictDatabase;
 
   constructor(database: () => StrictDatabase, config: SQLiteDialectConfig | undefined) {
@@ -44,10 +51,22 @@ export class MachineDialect extends SQLiteSyncDialect {
     const outer = this.isWritingSql;
     this.isWritingSql = true;
     try {
-      return super.sqlToQuery(sql, invokeSource);
+      const query = super.sqlToQuery(sql, invokeSource);
+      const selection = this.selections.get(sql);
+      if (selection !== undefined) this.selections.set(query, selection);
+      return query;
     } finally {
       this.isWritingSql = outer;
     }
+  }
+
+  override buildRelationalQuery(
+    config: Parameters<SQLiteSyncDialect['buildRelationalQuery']>[0],
+  ): ReturnType<SQLiteSyncDialect['buildRelationalQuery']> {
+    const built = super.buildRelationalQuery(config);
+    this.selections.set(built.sql, built.selection);
+    if (is(config.nestedQueryRelation, Many)) this.listsOfRows.add(built.selection);
+    return built;
   }
 
   override buildInsertQuery(config: SQLiteInsertConfig): SQL {

@@ -14,6 +14,11 @@ export const isInOldEntry = (dialect: MachineDialect): boolean =>
   (dialect.running as { [NOTE_QUERY]?: { readonly isOldEntry?: boolean } } | undefined)?.[NOTE_QUERY]
     ?.isOldEntry === true;
 
+/** Whether results keep the digits of large integers. An entry from before cluster version 3 must replay without that. */
+export const keepsDigitsOfResults = (dialect: MachineDialect): boolean =>
+  (dialect.running as { [NOTE_QUERY]?: { readonly keepsDigits?: boolean } } | undefined)?.[NOTE_QUERY]
+    ?.keepsDigits === true;
+
 /** A kind of query. Drizzle reads one of the members `users` whenever it runs the query, or makes it a part of another. */
 interface Watched {
   readonly kind: 'write' | 'read' | 'subquery';
