@@ -41,26 +41,29 @@ const small = {
 } as const;
 
 describe('mistakes', () => {
-  test('a field outside the state, also a private one', async () => {
+  /** A node refuses a private field with data, but cannot see this. */
+  const firsts = new WeakMap<object, number>();
+  const firstOf = (machine: object, value: number): number =>
+    firsts.get(machine) ?? (firsts.set(machine, value), value);
+
+  test('data outside the state', async () => {
     class Forgetful extends Counter {
-      // A second run on the same state gives the same result, so only a restart shows the field.
-      #first: number | undefined;
+      // A second run on the same state gives the same result, so only a restart shows the data.
       override add = this.command(z.int(), (amount) => {
         this.state.total += amount;
-        return (this.#first ??= this.state.total);
+        return firstOf(this, this.state.total);
       });
     }
     const run = simulate({ ...small, mix: 'default', machines: [Forgetful], clients: [add] });
     await expect(run).rejects.toThrow(/after a restart.* the command add[^]*outside the saved state/);
   });
 
-  test('a field outside the database', async () => {
+  test('data outside the database', async () => {
     class Forgetful extends Rows {
-      #first: number | undefined;
       override add = this.command(z.int(), (amount) => {
         const { lastInsertRowid } = this.database.run('INSERT INTO amounts VALUES (?)', amount);
-        this.#first ??= Number(lastInsertRowid);
-        this.database.run('UPDATE amounts SET amount = ? WHERE rowid = ?', this.#first, lastInsertRowid);
+        const first = firstOf(this, Number(lastInsertRowid));
+        this.database.run('UPDATE amounts SET amount = ? WHERE rowid = ?', first, lastInsertRowid);
       });
     }
     const run = simulate({ ...small, nodes: 1, mix: 'default', machines: [Forgetful], clients: [add] });

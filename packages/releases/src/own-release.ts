@@ -4,7 +4,7 @@
  */
 
 import { tmpdir } from 'node:os';
-import type { LoadRelease, Release } from '@gaios/machine/internal';
+import { whyLosesData, type LoadRelease, type Release } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { buildRelease, isSource, type BuildOptions } from './build.ts';
 import { changedBuiltIns, watchBuiltIns } from './globals/built-ins.ts';
@@ -63,18 +63,24 @@ const opened = (bytes: Uint8Array, load: LoadRelease): LabelledRelease => {
   return { ...load(bytes, hash), ...(label !== undefined && { label }) };
 };
 
-/** Why the release cannot be loaded or constructed, or which variables of the process it would miss. No constructor opens its folder. It adds to `reads`. */
+/** Why the release cannot be loaded or constructed, or which variables of the process it would miss. No constructor opens its folder. It adds to `reads` what a module is refused for. */
 const failureOf = (open: () => Release, reads: string[]): string | undefined => {
   try {
     const release = open();
     for (const Class of release.classes.values()) Reflect.construct(Class, [{ directory: tmpdir() }]);
-    reads.push(...findingsOf(release).reads);
+    reads.push(...findingsOf(release).reads, ...lossesOf(release));
     const hidden = findingsOf(release).missingGlobals.filter((name) => name in globalThis);
     return hidden.length === 0 ? undefined : `${hidden.join(', ')} would be undefined`;
   } catch (error) {
     return String((error as Partial<Error> | null)?.message).split('\n')[0];
   }
 };
+
+const lossesOf = (release: Release): string[] =>
+  [...release.classes.values()].flatMap((Class) => {
+    const why = whyLosesData(Class);
+    return why === undefined ? [] : [`${printable(findingsOf(release).placeOf(Class.name))}: ${why}`];
+  });
 
 /** A module that needs the global object of its process gets that object, with a warning (docs/changing-machines.md). */
 const withSharedGlobal = (bytes: Uint8Array, failure: string): Uint8Array => {

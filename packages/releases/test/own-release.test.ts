@@ -33,6 +33,20 @@ describe('a hook', () => {
   });
 });
 
+test.each([
+  ['#next = 1; #take = () => this.#next++;', 'private field #next'],
+  ['static next = 1; #take() { return Orders.next++; }', 'static field next'],
+])('a module with %s is refused, but its built release opens', async (members, field) => {
+  const files = {
+    'machines.ts': `import { StrictMachine } from 'gaios';
+      export class Orders extends StrictMachine {
+        static smId = 1; state = {}; ${members} place = this.command(() => this.#take());
+      }`,
+  };
+  await expect(open(files)).rejects.toThrow(`machines.ts: a handler of Orders changes the ${field}`);
+  expect((await ownRelease(await build(files), nodeLoader())).classes.size).toBe(1);
+});
+
 describe('a module', () => {
   const { toFixed } = Object.getOwnPropertyDescriptors(Number.prototype);
   afterEach(() => {

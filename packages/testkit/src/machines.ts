@@ -4,7 +4,7 @@ import { decodeState, encodeValue } from '@gaios/codec';
 import { smIdOf, STRICT } from '@gaios/machine';
 import { Handles, type CallerClock, type MachineClass, type StrictClass } from '@gaios/machine/caller';
 import type { EffectOutcome, EffectResultOf, EffectsOf } from '@gaios/machine/caller';
-import { invalid, type ReleasedClass } from '@gaios/machine/internal';
+import { invalid, whyLosesData, type ReleasedClass } from '@gaios/machine/internal';
 import type { Node } from 'gaios';
 import { groupsOf } from './sim/typed/objects.ts';
 import type { SimulatedClass } from './sim/typed/options.ts';
@@ -65,6 +65,8 @@ export class TestMachines {
       throw invalid(
         'TestMachines takes an array of classes that extend StrictMachine or StrictSqliteMachine; for other classes, use TestCluster',
       );
+    const loss = classes.map(whyLosesData).find((why) => why !== undefined);
+    if (loss !== undefined) throw invalid(loss);
     const bySmId = new Map(classes.map((each: ReleasedClass) => [smIdOf(each), each]));
     if (bySmId.size < classes.length) throw invalid('two of the classes have the same smId');
     const groups = groupsOf(classes as SimulatedClass[]);
