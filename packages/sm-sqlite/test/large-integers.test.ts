@@ -65,18 +65,26 @@ test('a step keeps the digits, with a version or without', () => {
   expect(seen).toEqual([ID, ID]);
 });
 
-test('a plain step reads the rows of a checkpoint as it did in the release that could run it', async () => {
-  const old = bench.keep(new Users({ directory: bench.folder() }));
-  old.body = (database) => database.run('INSERT INTO users VALUES (?, 7, NULL)', ID);
-  old.execute(bytes(''), contextOf(0, { instanceId: 1, batchIndex: 0, nowMs: 1 }));
-  const seen = [];
-  class Migrated extends Users {
-    migrations = [TABLE, (database) => void seen.push(database.value('SELECT id FROM users'))];
-  }
-  const users = bench.keep(new Migrated({ directory: bench.folder() }));
-  old.lockCheckpointState(0, 1);
-  const { directory, files } = await old.getCheckpointState(0);
-  await users.loadCheckpointState(0, directory, files, 1);
-  old.unlockCheckpointState(0);
-  expect(seen.at(-1)).toBe(Number(ID));
-});
+test.each([
+  [1, Number(ID)],
+  [2, ID],
+  [3, ID],
+  [undefined, ID],
+])(
+  'a plain step reads a large id in a checkpoint of cluster version %s as %s',
+  async (clusterVersion, id) => {
+    const old = bench.keep(new Users({ directory: bench.folder() }));
+    old.body = (database) => database.run('INSERT INTO users VALUES (?, 7, NULL)', ID);
+    old.execute(bytes(''), contextOf(0, { instanceId: 1, batchIndex: 0, nowMs: 1 }));
+    const seen = [];
+    class Migrated extends Users {
+      migrations = [TABLE, (database) => void seen.push(database.value('SELECT id FROM users'))];
+    }
+    const users = bench.keep(new Migrated({ directory: bench.folder() }));
+    old.lockCheckpointState(0, 1);
+    const { directory, files } = await old.getCheckpointState(0);
+    await users.loadCheckpointState(0, directory, files, 1, undefined, clusterVersion);
+    old.unlockCheckpointState(0);
+    expect(seen.at(-1)).toBe(id);
+  },
+);

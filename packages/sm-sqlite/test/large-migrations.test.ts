@@ -2,6 +2,7 @@
 
 import { readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
+import Database from 'better-sqlite3';
 import { needs } from '../../../test/support/needs.ts';
 import { MIGRATIONS } from '@gaios/sm-base/internal';
 import { Bench, Numbers } from './support/numbers.ts';
@@ -66,6 +67,14 @@ for (const [name, way] of Object.entries(ways))
     expect(during).toBeGreaterThan(3e6);
     expect(unlinkedBytes(directory)).toBe(0);
   });
+
+test('the folder for temporary files stays when a step ends, since a step on another thread may need it', () => {
+  const [directory, migrate] = ways['a machine on bytes'](UPDATE);
+  migrate();
+  const other = new Database(':memory:');
+  expect(other.pragma('temp_store_directory', { simple: true })).toBe(directory);
+  other.close();
+});
 
 needs('/proc')('a step that goes row by row runs once, and collects no journal', () => {
   const seen = [];

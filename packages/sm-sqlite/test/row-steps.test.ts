@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
+import { MIGRATIONS } from '@gaios/sm-base/internal';
 import { at, Bench, bytes, failureOf, FIRST_STEPS, machineFolder, Numbers } from './support/numbers.ts';
 
 const bench = new Bench();
@@ -13,7 +14,14 @@ const DEPLOYED = [
   `CREATE TABLE parents (id INTEGER PRIMARY KEY, name TEXT);
    CREATE TABLE children (parent REFERENCES parents ON DELETE CASCADE);
    CREATE VIEW totals AS SELECT sum(number) AS total FROM numbers;
-   CREATE TRIGGER adopt AFTER INSERT ON parents BEGIN INSERT INTO children VALUES (new.id); END`,
+   CREATE TRIGGER adopt AFTER INSERT ON parents BEGIN INSERT INTO children VALUES (new.id); END;
+   CREATE TABLE seats (seat, buyer, price CHECK (price > seat), note CHECK (note <> ''));
+   CREATE UNIQUE INDEX one_buyer ON seats (seat); CREATE INDEX by_buyer ON seats (buyer);
+   CREATE TABLE owners (id INTEGER PRIMARY KEY); INSERT INTO owners VALUES (1);
+   CREATE TABLE pets (name, owner REFERENCES owners);
+   CREATE TABLE visits (owner REFERENCES owners ON DELETE CASCADE ON UPDATE CASCADE);
+   CREATE VIEW sales AS SELECT * FROM seats;
+   CREATE TRIGGER sell INSTEAD OF INSERT ON sales BEGIN INSERT INTO seats (seat) VALUES (new.seat); END`,
 ];
 
 /** A database that has executed an operation. `parents` is empty. */
@@ -72,6 +80,26 @@ const REFUSED = Object.entries({
     "CREATE VIRTUAL TABLE f USING fts5(text, content = 'done'); CREATE VIRTUAL TABLE v USING fts5vocab(f, row)",
     'CREATE TABLE words AS SELECT term FROM v',
   ],
+  'a unique index': ['CREATE UNIQUE INDEX IF NOT EXISTS main.i ON "SEATS" (buyer)'],
+  'a unique index on a new column with a default': [
+    'ALTER TABLE seats ADD row DEFAULT 1; CREATE UNIQUE INDEX i ON seats (buyer, row)',
+  ],
+  'a unique index on an expression of a new column': [
+    'ALTER TABLE seats ADD hall; CREATE UNIQUE INDEX i ON seats (coalesce(hall, buyer))',
+  ],
+  'a dropped unique index': ['DROP INDEX IF EXISTS ONE_BUYER'],
+  'a CHECK of an old column': ['ALTER TABLE seats ADD COLUMN x CHECK (buyer > 0)'],
+  'a CHECK that the default violates': ['ALTER TABLE seats ADD x DEFAULT 0 CHECK (x > 0)'],
+  'a column that needs a value': ['ALTER TABLE seats ADD x NOT NULL'],
+  'a generated column with a foreign key': ['ALTER TABLE seats ADD x AS (buyer) REFERENCES owners'],
+  'a dropped CHECK': ['ALTER TABLE seats DROP COLUMN price'],
+  'a dropped column with a foreign key': ['ALTER TABLE pets DROP owner'],
+  'a dropped child': ['DROP TABLE pets'],
+  'a dropped parent': ['DROP TABLE visits; DROP TABLE owners'],
+  'a seed that refers to an old row': ['CREATE TABLE n (x REFERENCES owners)', 'INSERT INTO n VALUES (1)'],
+  'a new trigger of a view': ['CREATE TRIGGER t INSTEAD OF DELETE ON sales BEGIN DELETE FROM seats; END'],
+  'a dropped trigger of a view': ['DROP TRIGGER sell'],
+  'a dropped view with a trigger': ['DROP VIEW sales; CREATE VIEW sales AS SELECT * FROM seats'],
   'a function that finds no row yet': [
     (database) => database.all('SELECT id FROM parents').forEach(() => database.run('DELETE FROM done')),
   ],
@@ -110,7 +138,7 @@ test.each(REFUSED)('%s runs on a new database, which then opens as it is', (_, s
 test.each(
   Object.entries({
     'tables, indexes and columns': [
-      'CREATE TABLE n (x REFERENCES parents ON UPDATE CASCADE); CREATE UNIQUE INDEX i ON done (at)',
+      'CREATE TABLE n (x REFERENCES parents ON UPDATE CASCADE); CREATE INDEX i ON done (at)',
       "ALTER TABLE done ADD COLUMN note TEXT DEFAULT 'from numbers'; ANALYZE; DROP INDEX i",
     ],
     'seeds in a new table, also by a later step': [
@@ -119,6 +147,15 @@ test.each(
         database.run('UPDATE settings SET name = ?', database.value('SELECT count(*) FROM settings')),
       'CREATE TABLE more AS SELECT * FROM settings',
     ],
+    'constraints of new tables and columns': [
+      'CREATE TABLE n (x CHECK (x > 0)); CREATE UNIQUE INDEX i ON n (x); ALTER TABLE seats ADD email',
+      'CREATE UNIQUE INDEX j ON seats (buyer, email COLLATE NOCASE); DROP INDEX i',
+      'ALTER TABLE seats ADD stock INT NOT NULL DEFAULT 0 CHECK (stock >= 0)',
+      'ALTER TABLE seats ADD owner REFERENCES owners ON DELETE CASCADE; ALTER TABLE seats ADD twice AS (2 * seat)',
+    ],
+    'a unique index that exists': ['CREATE UNIQUE INDEX IF NOT EXISTS one_buyer ON seats (seat)'],
+    'drops that no write notices': ['DROP INDEX by_buyer; ALTER TABLE seats DROP note; DROP TABLE visits'],
+    'a drop of both ends of a foreign key': ['DROP TABLE visits; DROP TABLE pets', 'DROP TABLE owners'],
     'a view': ['DROP VIEW totals; CREATE VIEW totals AS SELECT count(*) FROM numbers'],
     'triggers of a new table': [
       `CREATE TABLE n (x); INSERT INTO n VALUES (1);
@@ -142,6 +179,21 @@ test.each(
   }),
 )('%s may be added', (_, steps) => {
   expect(bench.open(deployed(), [...DEPLOYED, ...steps]).count()).toBe(1);
+  // A node without a database passes the entry from before these steps.
+  const count = DEPLOYED.length;
+  const declared = { instanceId: 0, version: 1, versionSteps: 0, steps: count, checkedSteps: count };
+  const empty = bench.open(bench.folder(), [...DEPLOYED, ...steps]);
+  expect(() => empty[MIGRATIONS]().run(0, declared)).not.toThrow();
+});
+
+test('a new database may have a unique index that the group has run before cluster version 3', () => {
+  const machine = bench.open(bench.folder(), [...DEPLOYED, 'CREATE UNIQUE INDEX i ON seats (buyer)']);
+  const steps = DEPLOYED.length;
+  const declare = (counts) =>
+    void machine[MIGRATIONS]().run(0, { instanceId: 0, version: 1, versionSteps: 0, ...counts });
+  declare({ steps });
+  declare({ steps: steps + 1, checkedSteps: steps + 1 });
+  expect(() => declare({ steps, checkedSteps: steps })).toThrow('adds a unique index to seats');
 });
 
 class Third extends Numbers {

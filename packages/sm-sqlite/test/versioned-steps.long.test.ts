@@ -230,3 +230,35 @@ test('a node that has the version, but not its step, executes nothing under it',
   await deploy(3, pricesWith(2), { isEmpty: true });
   await expect(read(3)).rejects.toMatchObject(stalled('this code does not have that step'));
 });
+
+const UNIQUE = 'CREATE UNIQUE INDEX one ON prices (amount)';
+
+test.each([
+  ['replays the log', async () => {}],
+  ['loads a checkpoint', checkpointAll],
+])('a new unique index is refused at a start, and on a node that %s', async (_, prepare) => {
+  await start();
+  await add(10);
+  await add(11);
+  await prepare();
+  await expect(deploy(3, pricesWith(1, UNIQUE))).rejects.toMatchObject({ code: 'MACHINE_SCHEMA_FAILED' });
+  await deploy(3, pricesWith(1, UNIQUE), { isEmpty: true });
+  await expect(read(3)).rejects.toMatchObject(stalled('it adds a unique index to prices'));
+  for (const nodeId of [3, 2, 1]) await deploy(nodeId, pricesWith(2, { version: 2, step: UNIQUE }));
+  await untilVersion(2);
+  expect(await sums()).toEqual([21, 21, 21]);
+});
+
+test('a plain unique index behind a version runs at its entry, once all members have it', async () => {
+  const Unique = pricesWith(2, { version: 2, step: DOUBLE }, UNIQUE);
+  await start();
+  await add(10);
+  for (const nodeId of [1, 2, 3]) await deploy(nodeId, nodeId === 3 ? Doubling : Unique);
+  await cluster.advance(10_000);
+  expect(inForce()).toBe(1);
+  await deploy(3, Unique);
+  await untilVersion(2);
+  await add(1);
+  await deploy(3, Unique, { isEmpty: true });
+  expect([await sums(), errors]).toEqual([[21, 21, 21], []]);
+});

@@ -26,6 +26,13 @@ class WithPlainStep extends Prices {
   override readonly migrations = ['CREATE TABLE prices (amount)', SEED];
 }
 
+class WithUniqueIndex extends Prices {
+  override readonly migrations = [
+    'CREATE TABLE prices (amount)',
+    'CREATE UNIQUE INDEX one ON prices (amount)',
+  ];
+}
+
 class WithVersion extends Prices {
   static readonly version = 2;
   override readonly migrations = ['CREATE TABLE prices (amount)', { version: 2, step: SEED }];
@@ -52,6 +59,7 @@ const stepsThatChangeRows = async (): Promise<void> => {
       };
       await add();
       await sumOn(3);
+      expectEqual('the start with a unique index', await deploy(3, WithUniqueIndex), 'MACHINE_SCHEMA_FAILED');
       expectEqual('the start with a plain step', await deploy(3, WithPlainStep), 'MACHINE_SCHEMA_FAILED');
       await deploy(3, WithPlainStep, 'empty');
       await cluster.advance(1_000);

@@ -27,6 +27,7 @@ export interface Declaration {
   /** Of a `SqliteStateMachine`, as in `DeclaredSteps`. Absent: 0. */
   readonly versionSteps?: number | undefined;
   readonly steps?: number | undefined;
+  readonly checkedSteps?: number | undefined;
 }
 
 /** Sorted by `smId`. The list is replaced, and never changed. */
@@ -57,7 +58,10 @@ export const versionEntry = (smId: number, version: number, versionSteps = 0): P
 });
 
 /** Raises the number of steps, if it is still `from`. Earlier releases take it for an entry of version 1, which changes nothing. */
-export const stepsEntry = (smId: number, change: { from: number; steps: number }): ProposalRequest => ({
+export const stepsEntry = (
+  smId: number,
+  change: { from: number; steps: number; checkedSteps?: number },
+): ProposalRequest => ({
   smId: VERSIONS_SM_ID,
   payload: encode({ smId, ...change }),
 });
@@ -83,7 +87,8 @@ export const declarationsAfter = (
   if (isOfGroups) after.groups ||= said.groups;
   else if (said.version > after.version)
     Object.assign(after, { version: said.version, versionSteps: said.versionSteps });
-  else if (said.from === (after.steps ?? 0)) after.steps = said.steps;
+  else if (said.from === (after.steps ?? 0))
+    Object.assign(after, { steps: said.steps }, said.checkedSteps && { checkedSteps: said.checkedSteps });
   return [...before.filter((each) => each.smId !== smId), after].toSorted((a, b) => a.smId - b.smId);
 };
 
@@ -98,9 +103,14 @@ const declaredBy = (payload: Uint8Array): (Declaration & { readonly from?: unkno
 };
 
 const isDeclaration = (value: Partial<Declaration>): value is Declaration =>
-  [value.smId, value.version, value.groups, value.versionSteps ?? 0, value.steps ?? 0].every(
-    Number.isSafeInteger,
-  );
+  [
+    value.smId,
+    value.version,
+    value.groups,
+    value.versionSteps ?? 0,
+    value.steps ?? 0,
+    value.checkedSteps ?? 0,
+  ].every(Number.isSafeInteger);
 
 export const encodeDeclarations = (declarations: Declarations): Uint8Array =>
   declarations.length === 0 ? NO_BYTES : encode(declarations);
@@ -121,7 +131,9 @@ export const decodeDeclarations = (bytes: Uint8Array): Declarations => {
  * when they load it are at one place of the log.
  */
 export const withoutSteps = (bytes: Uint8Array): Uint8Array =>
-  encodeDeclarations(decodeDeclarations(bytes).map((each) => ({ ...each, steps: undefined })));
+  encodeDeclarations(
+    decodeDeclarations(bytes).map((each) => ({ ...each, steps: undefined, checkedSteps: undefined })),
+  );
 
 /** Why this code must neither execute nor load what belongs to the version in force. */
 export const whyTooOld = (

@@ -59,8 +59,13 @@ export class MachineVersions {
   migrateNext(executedUpTo: number): boolean {
     const { groupIdx, stalls, fail, wait } = this.#parts;
     const machine = this.#toMigrate[0]!;
-    const { version, versionSteps = 0, steps = 0 } = declarationOf(this.declarations, machine.smId);
-    const declared = { instanceId: executedUpTo, version, versionSteps, steps };
+    const {
+      version,
+      versionSteps = 0,
+      steps = 0,
+      checkedSteps,
+    } = declarationOf(this.declarations, machine.smId);
+    const declared = { instanceId: executedUpTo, version, versionSteps, steps, checkedSteps };
     const at = { instanceId: executedUpTo + 1, smId: machine.smId };
     const failed = (error: unknown): void => {
       fail(at, error);

@@ -8,7 +8,10 @@ import { stepsEntry, type ControlledGroup } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
 import { ASK_AGAIN_MS, OWN_WORK } from '../machines/upgrader.ts';
 
-type MigratedGroup = Pick<ControlledGroup, 'groupIdx' | 'machines' | 'executor' | 'proposals' | 'refusal'>;
+type MigratedGroup = Pick<
+  ControlledGroup,
+  'groupIdx' | 'machines' | 'executor' | 'proposals' | 'refusal' | 'clusterVersion'
+>;
 
 /** A trial blocks the event loop. After one that has failed, the node serves at least this many times as long. */
 const REST_FACTOR = 20;
@@ -72,14 +75,16 @@ export class Steps {
   }
 }
 
-/** The entry that records this code's steps, if the log has fewer. */
+/** The entry that records this code's steps, if the log has fewer. Under cluster version 3, it records an older number once more. */
 const entryFor = (
-  { machines, executor }: MigratedGroup,
+  { machines, executor, clusterVersion }: MigratedGroup,
   smId: number,
 ): ReturnType<typeof stepsEntry> | undefined => {
   const versions = migrationsOf(machines.get(smId))?.versions;
   if (versions === undefined) return undefined;
-  const { version, steps: from = 0 } = executor.declarationOf(smId);
+  const { version, steps: from = 0, checkedSteps = 0 } = executor.declarationOf(smId);
   const steps = stepsUnder(versions, version);
+  if (clusterVersion >= 3 && steps >= from && steps > checkedSteps)
+    return stepsEntry(smId, { from, steps, checkedSteps: steps });
   return steps > from ? stepsEntry(smId, { from, steps }) : undefined;
 };

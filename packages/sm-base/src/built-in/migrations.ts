@@ -11,6 +11,11 @@ export interface DeclaredSteps {
   readonly versionSteps: number;
   /** How many steps the group has been known to work with. 0: no number is recorded. */
   readonly steps: number;
+  /**
+   * The same number, if it was recorded under cluster version 3. Before that, a plain step could change constraints, and the
+   * group may have run more steps than the log has recorded.
+   */
+  readonly checkedSteps?: number | undefined;
 }
 
 /** For each version that steps name, a hash of their text. */

@@ -109,6 +109,6 @@ export interface StrictDatabase extends MachineDatabase {
  * In a `StrictSqliteMachine`, a new step runs at the same point of the log on every replica, so it may change any data.
  *
  * In a `SqliteStateMachine`, each node runs a new step when it restarts, and so at a different point of the log. There, a
- * step that reads or changes existing rows is refused. Write it as `{ version, step }` (docs/sqlite-state-machine.md, "Steps that change rows").
+ * step that reads or changes existing rows or constraints is refused. Write it as `{ version, step }` (docs/sqlite-state-machine.md, "Steps that change rows").
  */
 export type Migration = string | ((database: MachineDatabase) => void);

@@ -19,6 +19,8 @@ export interface Received {
   readonly directory: string;
   readonly files: readonly string[];
   readonly instanceId: number;
+  /** The cluster version of the group at that instance, if it is known. */
+  readonly clusterVersion?: number | undefined;
 }
 
 /**
@@ -78,11 +80,11 @@ const copyIn = async (source: string, incoming: string, size: number): Promise<v
 /** Opens the database like the state machine does, which also checks its owner and migrates the schema. */
 const checkInstance = (
   path: string,
-  { instanceId }: Received,
+  { instanceId, clusterVersion }: Received,
   options: OpeningOptions,
   facts: Facts,
 ): void => {
-  const { raw, writes } = openConnection(path, { ...options, mustExist: true });
+  const { raw, writes } = openConnection(path, { ...options, mustExist: true, rounds: clusterVersion === 1 });
   try {
     const found = writes.transactions.position.completeUpTo;
     if (found !== instanceId) {

@@ -33,6 +33,8 @@ export interface Connection {
 export interface OpeningOptions extends ConnectionOptions {
   /** The migrations of a `SqliteStateMachine`. */
   readonly steps?: GroupSteps | undefined;
+  /** The database comes from a checkpoint of cluster version 1, whose steps read large INTEGERs as rounded numbers. */
+  readonly rounds?: boolean;
 }
 
 /** A reader that sees a commit half done takes the write lock for a moment. The node waits this long for it, ms. */
@@ -137,7 +139,7 @@ const openOnce = (path: string, options: OpeningOptions, facts: Facts, isShared:
 
 const setUp = (
   raw: Database.Database,
-  { settings, owner, migrations, steps, rules, mustExist }: OpeningOptions,
+  { settings, owner, migrations, steps, rules, mustExist, rounds }: OpeningOptions,
   facts: Facts,
 ): Connection => {
   setUpReads(raw, settings);
@@ -167,13 +169,14 @@ const setUp = (
   if (isNew) createOwnTable(raw, owner);
   const statements = new Statements(raw, settings.statementsMax);
   const writes = new OpenDatabase(raw, statements, rules);
+  writes.temporary.directory = settings.directory;
   const isStrict = rules.ownsPrefix && hasStrictTables(writes);
   if (migrations !== undefined && !isStrict) {
     if (!isNew && Number(raw.pragma('user_version', { simple: true })) < migrations.length)
       writes.temporary.closeFiles = () => {};
     migrate(raw, writes, { migrations, options: settings }, facts);
   }
-  steps?.runAtOpen({ raw, writes }, mustExist === true, facts);
+  steps?.runAtOpen({ raw, writes }, mustExist === true, facts, rounds);
   return { raw, statements, writes, reads: writes.reads };
 };
 

@@ -1,7 +1,7 @@
 /**
  * The `migrations` of a `SqliteStateMachine` in one group (packages/sm-sqlite/README.md, "Steps of a SqliteStateMachine"). A step
  * with a version runs at that version's entry of the log. Any other step runs as soon as the steps before it have run, and so
- * must not depend on rows.
+ * must neither depend on rows nor change what later writes do.
  */
 
 import type Database from 'better-sqlite3';
@@ -38,6 +38,15 @@ interface Open {
   readonly writes: OpenDatabase;
 }
 
+interface Run {
+  readonly done: number;
+  readonly to: number;
+  readonly place: Place;
+  readonly isNew: boolean;
+  /** The database comes from a checkpoint of cluster version 1. */
+  readonly rounds?: boolean;
+}
+
 const isVersioned = (step: Migration | VersionedMigration): step is VersionedMigration =>
   typeof step === 'object' && step !== null;
 
@@ -61,18 +70,26 @@ export const versionsOfSteps = (
   });
 };
 
+/** SQL without these words changes no constraint. */
+const MAY_CONSTRAIN = /\b(?:unique|alter|drop|trigger|into|update)\b/i;
+
+/** A plain step that waits for a version counts as a step of that version, if it may change constraints. */
 export const hashesOfSteps = (migrations: readonly (Migration | VersionedMigration)[]): StepHashes => {
   const texts = new Map<number, string>();
-  for (const { version, step } of migrations.filter(isVersioned))
-    texts.set(version, `${texts.get(version) ?? ''}\0${String(step)}`);
-  return Array.from(texts, ([version, text]) => [version, hashOf(text)]);
+  let version = 1;
+  for (const each of migrations) {
+    if (isVersioned(each)) version = each.version;
+    else if (version === 1 || (typeof each === 'string' && !MAY_CONSTRAIN.test(each))) continue;
+    texts.set(version, `${texts.get(version) ?? ''}\0${String(isVersioned(each) ? each.step : each)}`);
+  }
+  return Array.from(texts, ([each, text]) => [each, hashOf(text)]);
 };
 
 export class GroupSteps {
   readonly #steps: readonly Migration[];
   readonly #versions: readonly number[];
   readonly #options: ResultOptions;
-  /** What has run on a copy. */
+  /** What has run on a copy or at an entry, and is right only if the group has deployed it with earlier steps. */
   readonly #rowSteps = new Map<string, RowStep>();
 
   constructor(
@@ -94,7 +111,7 @@ export class GroupSteps {
    * Runs the steps that wait for no version, in one transaction.
    * @throws GaiosError `MACHINE_DATABASE_NEWER`, `MACHINE_SCHEMA_FAILED`, `STORAGE_FULL`
    */
-  runAtOpen(open: Open, isReceived: boolean, facts: Facts): void {
+  runAtOpen(open: Open, isReceived: boolean, facts: Facts, rounds = false): void {
     const { raw, writes } = open;
     const done = stepsDone(raw, this.#steps.length, facts);
     const to = done + stepsUnder(this.#versions.slice(done), 1);
@@ -103,7 +120,7 @@ export class GroupSteps {
     // The connection is opened again afterwards, which closes the temporary files.
     if (!isNew) writes.temporary.closeFiles = () => {};
     const place = isNew || isReceived ? 'copy' : 'start';
-    writes.migrating(raw.transaction(() => this.#run(open, { done, to, place, isNew }, facts)));
+    writes.migrating(raw.transaction(() => this.#run(open, { done, to, place, isNew, rounds }, facts)));
   }
 
   /** Runs the missing steps up to a version, within the caller's transaction. @throws GaiosError */
@@ -125,9 +142,12 @@ export class GroupSteps {
     throw new GaiosError('MACHINE_SCHEMA_FAILED', detail, { facts: { ...facts, step, version } });
   }
 
-  /** Why the group cannot use this replica's database, if a step that the group lacks has changed its rows. */
-  refusalAfter({ steps }: DeclaredSteps, facts: Facts): GaiosError | undefined {
-    const found = [...this.#rowSteps.values()].find((each) => steps > 0 && isUnsafeAfter(each, steps));
+  /** Why the group cannot use this replica's database, if a step that the group lacks has changed its rows or constraints. */
+  refusalAfter({ steps: all, checkedSteps = 0 }: DeclaredSteps, facts: Facts): GaiosError | undefined {
+    const found = [...this.#rowSteps.values()].find((each) => {
+      const steps = each.isOfConstraint ? checkedSteps : all;
+      return steps > 0 && isUnsafeAfter(each, steps);
+    });
     return found && rowStepError(found, facts);
   }
 
@@ -136,32 +156,38 @@ export class GroupSteps {
     return new GroupSteps(this.#steps.slice(0, count), this.#versions.slice(0, count), this.#options);
   }
 
-  #run(
-    { raw, writes }: Open,
-    { done, to, place, isNew }: { done: number; to: number; place: Place; isNew: boolean },
-    facts: Facts,
-  ): void {
+  #note(found: RowStep): void {
+    this.#rowSteps.set(`${found.index}/${found.createdIn}/${found.isOfConstraint}`, found);
+  }
+
+  #run({ raw, writes }: Open, { done, to, place, isNew, rounds = false }: Run, facts: Facts): void {
     const features = featuresOf(1);
     const isAtEntry = place === 'entry';
     const steps = new MigrationSteps({ features, isNew, isChosen: false, isAtEntry }, this.#options);
     let rows: RowSteps | undefined;
+    const judge = (found: RowStep): void => {
+      const { index, createdIn, isOfConstraint } = found;
+      if (isAtEntry && isOfConstraint) {
+        // It runs at the same place on all replicas, if it has come with the versioned step before it.
+        const versioned = this.#versions.findLastIndex((each, at) => each > 1 && at < index);
+        this.#note({ ...found, createdIn: Math.max(createdIn, versioned) });
+      } else if (place === 'copy') {
+        // Gaios 0.11.0 may have run this statement on the rows of such a checkpoint, and the log goes on from its result.
+        if (rounds && createdIn === EARLIER && !isOfConstraint) writes.roundIntegers();
+        this.#note(found);
+      } else if (createdIn === EARLIER) writes.abort(rowStepError(found, facts));
+    };
     for (let index = done; index < to; index++) {
-      const check = (summary: Summary): void => {
-        const found = rows?.check(summary, index);
-        if (found === undefined) return;
-        // Only Gaios 0.11.0 can have run this statement on the rows of a checkpoint, and the log goes on from its result.
-        if (place === 'copy' && found.createdIn === EARLIER) writes.roundIntegers();
-        if (place === 'copy') this.#rowSteps.set(`${index}/${found.createdIn}`, found);
-        else if (found.createdIn === EARLIER) writes.abort(rowStepError(found, facts));
-      };
+      const check = (summary: Summary): void => rows?.check(summary, index).forEach(judge);
+      const isLast = index === to - 1 || this.#versions[index + 1] !== 1;
       try {
         rows = this.#versions[index] === 1 ? (rows ?? new RowSteps(writes)) : undefined;
         // Only at a start are the steps known to be deployed together.
         if (place !== 'start') rows?.forgetFreedNames();
-        writes.step(
-          (database) => steps.run(database, this.#steps[index]!, index, { isStrict: false, features }, check),
-          'migration',
-        );
+        writes.step((database) => {
+          steps.run(database, this.#steps[index]!, index, { isStrict: false, features }, check);
+          rows?.checkKeys(index, isLast).forEach(judge);
+        }, 'migration');
         if (isAtEntry && index === to - 1) steps.checkKeys(writes);
       } catch (error) {
         throw toGaiosError(error, 'MACHINE_SCHEMA_FAILED', { ...facts, step: index + 1 });

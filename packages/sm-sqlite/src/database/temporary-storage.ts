@@ -1,9 +1,9 @@
 /**
  * Where SQLite keeps sorts, statement journals and temporary tables. Normally that is memory. For work on whole tables, it
- * is files beside the database: the system's temporary folder may be small, read-only, or itself in memory.
+ * is files in the machine's `directory`: the system's temporary folder may be small, read-only, or itself in memory.
  */
 
-import { dirname } from 'node:path';
+import { resolve } from 'node:path';
 import type Database from 'better-sqlite3';
 
 import { DETECTOR_TABLE } from '../sql/deferred-keys.ts';
@@ -17,6 +17,8 @@ export class TemporaryStorage {
    * purge would reach.
    */
   closeFiles: (() => void) | undefined;
+  /** The machine's `directory`, which outlasts the folder of any group. Temporary files need this, too. */
+  directory: string | undefined;
   readonly #raw: Database.Database;
   readonly #tables: string;
 
@@ -32,19 +34,15 @@ export class TemporaryStorage {
    * reads the schema and the statistics again. It also forgets which tables were queried, by which `PRAGMA optimize` goes.
    */
   withResetConnection<T>(place: 'files' | 'memory', transaction: () => T): T {
-    const raw = this.#raw;
-    if (place === 'memory' || this.closeFiles === undefined) {
+    if (place === 'memory' || this.closeFiles === undefined || this.directory === undefined) {
       this.#moveTo('memory');
       return transaction();
     }
-    // The folder is a setting of the process, but nothing else runs on this thread meanwhile.
-    const folder = raw.pragma('temp_store_directory', { simple: true }) as string | undefined;
-    this.#setFolder(dirname(raw.name));
+    this.#useFolder(resolve(this.directory));
     try {
       this.#moveTo('file');
       return transaction();
     } finally {
-      this.#setFolder(folder ?? '');
       this.#moveTo('memory');
       this.closeFiles();
     }
@@ -58,7 +56,11 @@ export class TemporaryStorage {
     this.#raw.exec(`PRAGMA temp_store = default; PRAGMA temp_store = ${store}; ${this.#tables}`);
   }
 
-  #setFolder(path: string): void {
+  /**
+   * Sets the folder for temporary files. It is one setting for the whole process, which SQLite guards with a mutex. It is
+   * never set back, because a migration on another thread may still need it.
+   */
+  #useFolder(path: string): void {
     this.#raw.exec(`PRAGMA temp_store_directory = '${path.replaceAll("'", "''")}'`);
   }
 }

@@ -10,6 +10,7 @@ import type { ReadDatabase } from '../base/machine-database.ts';
 import { dependentTable } from '../sql/foreign-keys.ts';
 import { tablesUsedBy, type Summary } from '../sql/summary.ts';
 import { keywordAt, splitStatements, type Token } from '../sql/tokens.ts';
+import { ConstraintSteps, type Effect } from './constraint-steps.ts';
 
 /** A statement that concerns rows which operations may have written, if its table is older than the deployment of its step. */
 export interface RowStep {
@@ -19,6 +20,8 @@ export interface RowStep {
   readonly createdIn: number;
   /** What the statement does, for a message. */
   readonly does: string;
+  /** It changes only what later writes do. Gaios 0.12.0 ran such a statement without a version. */
+  readonly isOfConstraint: boolean;
 }
 
 /** The table was there before the first of the steps that are checked. */
@@ -38,6 +41,8 @@ export const rowStepError = ({ index, does }: RowStep, facts: Facts): GaiosError
 const OBJECTS =
   "SELECT type, lower(name) AS name, lower(tbl_name) AS owner FROM sqlite_schema WHERE type <> 'index'";
 
+const TRIGGERS = "SELECT 1 FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE";
+
 export class RowSteps {
   readonly #database: ReadDatabase;
   /** The step that has created each table. */
@@ -48,13 +53,18 @@ export class RowSteps {
   readonly #reaches = new Map<string, number>();
   /** The names of tables, and of columns as `table.column`, that were dropped or renamed, with the age of their table. */
   readonly #freed = new Map<string, number>();
+  /** The step that has created each view. */
+  readonly #views = new Map<string, number>();
+  readonly #constraints: ConstraintSteps;
 
   constructor(database: ReadDatabase) {
     this.#database = database;
+    this.#constraints = new ConstraintSteps(database, (table) => this.#created.get(table));
     for (const row of database.all(OBJECTS)) {
       const { type, name, owner } = row as Record<'type' | 'name' | 'owner', string>;
       if (type === 'trigger') this.#triggers.set(name, owner);
       else (type === 'table' ? this.#created : this.#reaches).set(name, EARLIER);
+      if (type === 'view') this.#views.set(name, EARLIER);
     }
   }
 
@@ -64,13 +74,41 @@ export class RowSteps {
   }
 
   /** Call before each statement of the step `index`. */
-  check(summary: Summary, index: number): RowStep | undefined {
-    const [createdIn = index, does = ''] = this.#effectOf(summary, index) ?? [];
-    return createdIn < index ? { index, createdIn, does } : undefined;
+  check(summary: Summary, index: number): RowStep[] {
+    const { tokens = [] } = splitStatements(summary.sql)[0] ?? {};
+    // This comes first, since `#effectOf` forgets what the statement drops.
+    const ofConstraints = stepsOf(this.#effectOnWrites(summary, tokens, index), index, true);
+    return [...stepsOf(this.#effectOf(summary, tokens, index), index, false), ...ofConstraints];
   }
 
-  #effectOf({ sql, definition, isAboutRows }: Summary, index: number): Effect {
-    const { tokens = [] } = splitStatements(sql)[0] ?? {};
+  /** Call after the step `index`. `isLast`: no plain step follows it in this transaction. */
+  checkKeys(index: number, isLast: boolean): RowStep[] {
+    const used = this.#constraints.afterStep().flatMap((effect) => stepsOf(effect, index, true));
+    const dropped = isLast ? this.#constraints.afterLastStep() : [];
+    return [...used, ...dropped.flatMap(([effect, step]) => stepsOf(effect, step, true))];
+  }
+
+  #effectOnWrites({ sql, definition }: Summary, tokens: readonly Token[], index: number): Effect {
+    if (definition === undefined) return undefined;
+    const { verb, kind, name } = definition;
+    if (kind === 'table' || kind === 'index')
+      return this.#constraints.beforeStatement(definition, { sql, tokens, at: nameAt(tokens, 2).end }, index);
+    // The triggers of a view say what a write to the view does.
+    const view = kind === 'view' ? name : this.#tableOfTrigger(verb, name, tokens);
+    if (view === undefined) return undefined;
+    const changes: Effect = [this.#views.get(view), `changes the triggers of ${printable(view)}`];
+    if (kind === 'trigger') return changes;
+    if (verb === 'create') return void this.#views.set(view, this.#views.get(view) ?? index);
+    this.#views.delete(view);
+    return this.#database.get(TRIGGERS, view) === undefined ? undefined : changes;
+  }
+
+  #tableOfTrigger(verb: string, name: string, tokens: readonly Token[]): string | undefined {
+    const on = tokens.findIndex((_, at) => keywordAt(tokens, at) === 'on');
+    return verb === 'drop' ? this.#triggers.get(name) : nameAt(tokens, on + 1).name;
+  }
+
+  #effectOf({ definition, isAboutRows }: Summary, tokens: readonly Token[], index: number): Effect {
     const [usedAge, used] = this.#oldest(tablesUsedBy(tokens));
     const uses: Effect = [usedAge, `reads or changes rows of ${printable(used)}`];
     if (definition === undefined) return isAboutRows ? uses : undefined;
@@ -97,8 +135,7 @@ export class RowSteps {
   }
 
   #trigger(verb: string, name: string, tokens: readonly Token[], usedAge: number): Effect {
-    const on = tokens.findIndex((_, at) => keywordAt(tokens, at) === 'on');
-    const table = verb === 'drop' ? this.#triggers.get(name) : nameAt(tokens, on + 1).name;
+    const table = this.#tableOfTrigger(verb, name, tokens);
     if (table === undefined) return undefined;
     this.#triggers.set(name, table);
     this.#reaches.set(table, Math.min(usedAge, this.#reaches.get(table) ?? Infinity));
@@ -142,8 +179,10 @@ export class RowSteps {
   }
 }
 
-/** The age of the oldest table that a statement concerns, if there is one, and what the statement does. */
-type Effect = readonly [createdIn: number | undefined, does: string] | undefined;
+const stepsOf = (effect: Effect, index: number, isOfConstraint: boolean): RowStep[] => {
+  const [createdIn = index, does = ''] = effect ?? [];
+  return createdIn < index ? [{ index, createdIn, does, isOfConstraint }] : [];
+};
 
 /** The modules whose arguments are columns and options. */
 const WITH_COLUMNS = new Set(['fts3', 'fts4', 'fts5', 'rtree', 'rtree_i32', 'geopoly']);

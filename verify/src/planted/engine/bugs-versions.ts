@@ -91,6 +91,11 @@ export const versionBugs = {
     steps,
     { file: GROUP_STEPS, find: 'steps > 0 && isUnsafeAfter(', replace: 'steps < 0 && isUnsafeAfter(' },
   ),
+  'unique-index-without-a-version': bug('versions', 'a plain step may add a unique index', steps, {
+    file: 'packages/sm-sqlite/src/tables/constraint-steps.ts',
+    find: "keywordAt(tokens, 1) !== 'unique'",
+    replace: "keywordAt(tokens, 1) !== ''",
+  }),
   'cluster-version-without-all-members': bug(
     'versions',
     'the cluster version rises while a member runs the last release',
