@@ -9,8 +9,8 @@
 
 import { printable } from '@gaios/sm-base';
 import { STRICT } from '../protocol/classes.ts';
-import { after, endOfExpression, endsValue, isName, membersOf, tokensOf } from './source-tokens.ts';
-import type { ClassMember, Range, Token } from './source-tokens.ts';
+import { after, endOfExpression, endsValue, isName, membersOf, tokensOf } from './tokens.ts';
+import type { ClassMember, Range, Token } from './tokens.ts';
 
 /** One class of the chain from the machine's class up to the base class of Gaios. */
 interface Source {
