@@ -56,3 +56,8 @@ export class Account extends SnapshotStateMachine {
     this.cents = (await json(bytes)) - (this.options.loses ?? 0);
   }
 }
+
+export class Unhashed extends Account {
+  smId = 4;
+  stateHash = undefined;
+}

@@ -7,7 +7,7 @@ import { directory } from '@gaios/test-harness/temporary-folder';
 import { freePorts } from '../../../test/support/ports.ts';
 import { Node } from '../../node/src/engine.ts';
 
-const [PAYMENTS, ACCOUNT, AUDITED] = [1, 2, 3];
+const [PAYMENTS, ACCOUNT, AUDITED, UNHASHED] = [1, 2, 3, 4];
 const module = new URL('accounts.ts', import.meta.url);
 const running = new Map<number, Node>();
 afterEach(async () => {
@@ -46,6 +46,7 @@ const balanceOf = (node: Node, smId: number) =>
 
 test.each([
   ['a hash', ACCOUNT, 100, false],
+  ['its results and its snapshot', UNHASHED, 100, false],
   ['the rows of a database', PAYMENTS, 100, false],
   ['rows that its own hash does not show', AUDITED, 100, false],
   ['the rows in a checkpoint', PAYMENTS, 3_600_000, true],
@@ -74,6 +75,16 @@ test('a database with equal rows passes its startup check, whatever its own hash
   while (!third.readiness().ready && forks().length === 0) await sleep(50);
   expect(forks()).toEqual([]);
   expect(await balanceOf(third, AUDITED)).toBe(99);
+}, 180_000);
+
+test('a single node whose replay differs from its log does not serve', async () => {
+  const start = await clusterOf(1, 50);
+  const node = await start(1, { fee: 1 });
+  const { instanceId } = await node.propose(0, Uint8Array.of(1), ACCOUNT);
+  // A round of results and a round of states take two values each, and the first hash takes one.
+  while (node.status().groups[0].executedUpTo < instanceId + 5) await sleep(50);
+  expect(await balanceOf(await start(1, { fee: 5 }), ACCOUNT)).toBe('GROUP_STALLED');
+  expect(await balanceOf(await start(1, { fee: 1 }), ACCOUNT)).toBe(99);
 }, 180_000);
 
 test('a node whose code cannot load its own snapshot does not serve', async () => {

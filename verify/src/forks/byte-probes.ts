@@ -1,7 +1,13 @@
 /** Rules of the comparison of machines on bytes, each checked by one fixed schedule of a cluster. */
 
 import { json } from 'node:stream/consumers';
-import { SnapshotStateMachine, StateMachine, type Snapshot } from '@gaios/sm-base';
+import {
+  SMCtx,
+  SnapshotStateMachine,
+  StateMachine,
+  type ExecuteContext,
+  type Snapshot,
+} from '@gaios/sm-base';
 import type { TestClusterOptions } from '@gaios/testkit/cluster';
 import { expectEqual, onCluster, Stage } from '../harness/probe.ts';
 
@@ -12,6 +18,10 @@ interface Build {
   /** What a load loses. */
   readonly loses?: number;
   readonly hashThrows?: boolean;
+  /** Whether its result is the balance. */
+  readonly answers?: boolean;
+  /** Spaces after the snapshot. */
+  readonly padding?: number;
 }
 
 class Account extends SnapshotStateMachine {
@@ -25,8 +35,9 @@ class Account extends SnapshotStateMachine {
     this.#build = build;
   }
 
-  execute(): void {
+  execute(): number | undefined {
     this.cents += 100 - (this.#build.fee ?? 0);
+    return this.#build.answers === true ? this.cents : undefined;
   }
 
   override stateHash(): Uint8Array {
@@ -35,7 +46,7 @@ class Account extends SnapshotStateMachine {
   }
 
   beginSnapshot(): Snapshot {
-    const copy = Buffer.from(`${this.cents}`);
+    const copy = Buffer.from(`${this.cents}${' '.repeat(this.#build.padding ?? 0)}`);
     async function* bytes(): AsyncGenerator<Uint8Array> {
       yield await Promise.resolve(copy);
     }
@@ -48,19 +59,25 @@ class Account extends SnapshotStateMachine {
 }
 
 /** It has neither a hash nor checkpoints. */
-class Answering extends StateMachine<boolean> {
+class Answering extends StateMachine {
   readonly smId = 1;
-  readonly #answer: boolean;
+  readonly #answer: (context: ExecuteContext) => unknown;
 
-  constructor(answer: boolean) {
+  constructor(answer: (context: ExecuteContext) => unknown) {
     super();
     this.#answer = answer;
   }
 
-  execute(): boolean {
-    return this.#answer;
+  execute(_value: Uint8Array, context: ExecuteContext): unknown {
+    return this.#answer(context);
   }
 }
+
+/** Its source is another. */
+class Edited extends Answering {}
+
+/** It has snapshots, and no hash. */
+const unhashed = (build: Build): Account => Object.assign(new Account(build), { stateHash: undefined });
 
 /** Rounds are ten times as frequent as by default. */
 const OPTIONS = { node: { tuning: { compareIntervalMs: 500 } } };
@@ -73,8 +90,22 @@ class Accounts<M extends StateMachine = Account> extends Stage<M> {
   }
 
   async pay(): Promise<void> {
-    await this.cluster.complete(this.cluster.node(1).propose(0, Uint8Array.of(1), 1));
+    await this.cluster.complete(this.cluster.node(1).propose(0, Uint8Array.of(1), new SMCtx(1, {})));
     await this.cluster.advance(SETTLED_MS);
+  }
+
+  get states(): unknown[] {
+    return this.cluster.nodes.map((node) => node.status().groups[0]?.state);
+  }
+
+  /** Restarts all nodes together, and says how many of them stall. */
+  async stallsWith(make: () => M): Promise<number> {
+    const { cluster } = this;
+    for (const nodeId of cluster.nodeIds) await cluster.stop(nodeId);
+    for (const nodeId of cluster.nodeIds) this.code.set(nodeId, make);
+    await cluster.complete(Promise.all(cluster.nodeIds.map((nodeId) => cluster.boot(nodeId))));
+    await cluster.advance(3_000);
+    return this.states.filter((state) => state === 'stalled').length;
   }
 
   /** Restarts the last node, and says whether it gets ready. */
@@ -100,16 +131,76 @@ const refused = (build: Build, options: TestClusterOptions) => (): Promise<void>
     },
   );
 
+/** All nodes must stall with the code that changes the past, and none with the harmless change. */
+const replayed =
+  (voters: number, code: Readonly<Record<'first' | 'harmful' | 'harmless', () => StateMachine>>) =>
+  (): Promise<void> =>
+    new Accounts<StateMachine>().run(code.first, { ...OPTIONS, voters }, async (stage) => {
+      await stage.pay();
+      expectEqual('the replicas that stall with another past', await stage.stallsWith(code.harmful), voters);
+      expectEqual('those that stall with a harmless change', await stage.stallsWith(code.harmless), 0);
+    });
+
+const WITH_HASH = {
+  first: () => new Account(),
+  harmful: () => new Account({ fee: 5 }),
+  harmless: () => Object.assign(new Account(), { stateHash: () => Buffer.from('another') }),
+};
+
 export const byteForkProbes = {
   oddResults: (): Promise<void> =>
     new Accounts<StateMachine>().run(
-      (nodeId) => new Answering(nodeId === 3),
+      (nodeId) => new Answering(() => nodeId === 3),
       OPTIONS,
       async (stage) => {
         await stage.pay();
-        expectEqual('the forks after a result that differs', stage.forks, ['3 serves']);
+        expectEqual('the forks after a result that differs', stage.forks, ['3 waits']);
       },
     ),
+
+  resultsAtProposer: (): Promise<void> =>
+    new Accounts<StateMachine>().run(
+      () => new Answering(({ smCtx }) => smCtx !== undefined),
+      OPTIONS,
+      async (stage) => {
+        await stage.pay();
+        expectEqual('the replicas after a result that differs at its proposer', stage.states, [
+          'running',
+          'running',
+          'running',
+        ]);
+      },
+    ),
+
+  outvotedSnapshot: (): Promise<void> =>
+    new Accounts().run(
+      (nodeId) => unhashed({ answers: true, fee: nodeId === 1 ? 25 : 0 }),
+      OPTIONS,
+      async (stage) => {
+        await stage.pay();
+        expectEqual('the state after a reload', [stage.machines.get(1)?.cents, stage.forks], [100, []]);
+      },
+    ),
+
+  oddSnapshotAlone: (): Promise<void> =>
+    new Accounts().run(
+      (nodeId) => unhashed({ answers: true, padding: Number(nodeId === 3) }),
+      OPTIONS,
+      async (stage) => {
+        await stage.pay();
+        await stage.cluster.complete(stage.cluster.node(1).checkpoint(0));
+        await stage.pay();
+        expectEqual('the forks after other bytes with equal results', stage.forks, ['3 serves']);
+      },
+    ),
+
+  replayedHash: replayed(3, WITH_HASH),
+  replayedHashAlone: replayed(1, WITH_HASH),
+  replayedResults: replayed(3, {
+    first: () => new Answering(() => ({ cents: 100 })),
+    harmful: () => new Edited(() => ({ cents: 95 })),
+    harmless: () => new Edited(() => ({ cents: 100, currency: 'EUR' })),
+  }),
 
   outvotedHash: (): Promise<void> =>
     new Accounts().run(

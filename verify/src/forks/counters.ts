@@ -60,6 +60,13 @@ export class SilentCounter extends HashedCounter {
   }
 }
 
+/** It gets no flaw. It is correct and has no hash, although one node in three returns other results. */
+export class ZonedCounter extends Counter {
+  protected override get shown(): object {
+    return { zone: this.nodeId % 3 === 0 };
+  }
+}
+
 /** It gets no flaw. It is correct, although its results and its snapshots differ on each node. */
 export class OddCounter extends HashedCounter {
   protected override get shown(): object {

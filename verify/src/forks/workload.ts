@@ -16,7 +16,7 @@ import type { ForkStatus, Node } from 'gaios';
 import { replicaPosition } from 'gaios/internal';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
-import { Counter, COUNTER, HashedCounter, OddCounter, SilentCounter } from './counters.ts';
+import { Counter, COUNTER, HashedCounter, OddCounter, SilentCounter, ZonedCounter } from './counters.ts';
 import { Large, Strict, type State } from './machines.ts';
 
 const CLASSES = [Strict, Strict, Large, Strict] as const;
@@ -52,7 +52,10 @@ export const runFork = async (
   let workload!: Workload;
   // What runs beside this workload replays typed machines.
   const classes = beside === nothingBeside ? [...CLASSES, ...ON_BYTES] : CLASSES;
-  const machineClass = classes[scenario.seed % classes.length] as MachineClass;
+  const drawn = classes[scenario.seed % classes.length] as MachineClass;
+  // The two correct classes take turns.
+  const machineClass =
+    drawn === OddCounter && scenario.seed % (2 * classes.length) > classes.length ? ZonedCounter : drawn;
   const machines = isOnBytes(machineClass)
     ? { stateMachine: (_groupIdx: number, nodeId: number) => new machineClass(nodeId), workload: NO_CALLS }
     : { machines: [machineClass] };
@@ -101,7 +104,8 @@ class Workload extends Tally implements Outsiders {
     this.#class = machineClass;
     this.#random = new SeededRandom(seed + 1);
     const flawMs = this.#random.between(0.2, 0.9) * simulatedMs;
-    if (machineClass !== OddCounter) world.clock.setTimer(flawMs, () => this.#flaw());
+    if (machineClass !== OddCounter && machineClass !== ZonedCounter)
+      world.clock.setTimer(flawMs, () => this.#flaw());
     if (isOnBytes(machineClass)) world.watcher.expectedStalls.push((...stall) => this.#stalled(...stall));
     this.#look();
   }

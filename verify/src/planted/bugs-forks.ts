@@ -147,8 +147,8 @@ export const forkBugs = {
     'different results of a machine on bytes go unnoticed',
     [
       engine('audits/bytes/result-hash'),
-      'mix(this.#hash, this.#of(result))',
-      'mix(this.#hash, 0 * this.#of(result))',
+      'const hash = this.#of(result);',
+      'const hash = 0 * this.#of(result);',
     ],
     simulated,
     'oddResults',
@@ -167,6 +167,59 @@ export const forkBugs = {
     ],
     simulated,
     'outvotedHash',
+  ),
+  'outvoted-results-serve-on': bug(
+    'a class without a hash or checkpoints serves although a majority has other results',
+    [engine('audits/bytes/result-checks'), 'verdicts, isProven: true }', 'verdicts, isProven: false }'],
+    'oddResults',
+  ),
+  'proposer-stops': bug(
+    'a replica stops because its results differ for its own proposals',
+    [
+      engine('audits/bytes/result-evidence'),
+      'if (proposer === nodeId) this.#inOwn',
+      'if (proposer === 0) this.#inOwn',
+    ],
+    'resultsAtProposer',
+  ),
+  'outvoted-snapshot-serves-on': bug(
+    'a class without a hash serves although its results and its snapshot are outvoted',
+    [
+      engine('audits/bytes/result-evidence'),
+      'return !this.variesAtProposer &&',
+      'return this.variesAtProposer &&',
+    ],
+    'outvotedSnapshot',
+  ),
+  'snapshot-proves-a-fork': bug(
+    'a replica stops because of the bytes of its snapshot alone',
+    [engine('audits/bytes/result-evidence'), 'return this.#inOthers !== undefined;', 'return true;'],
+    'oddSnapshotAlone',
+  ),
+  'replay-not-checked': bug(
+    'an edited machine on bytes changes the past',
+    [engine('audits/comparison'), 'this.replayCheck.heard(hashes);', ''],
+    'replayedHash',
+    'replayedResults',
+  ),
+  'single-node-records-no-hash': bug(
+    'a single node has no hash against which to check its replay',
+    [
+      engine('audits/bytes/state-rounds'),
+      'if (this.#members.length > 1) return this.mayTry;',
+      'if (this.#members.length > 0) return this.mayTry;',
+    ],
+    'replayedHashAlone',
+  ),
+  'edited-hash-stops-replay': bug(
+    'a replay stops because its stateHash was edited',
+    [engine('audits/bytes/replay-check'), 'hashCode?.[smId] === machine.hashCode', 'hashCode !== undefined'],
+    'replayedHash',
+  ),
+  'new-field-stops-replay': bug(
+    'a replay stops because its results have a new field',
+    [engine('audits/bytes/result-hash'), 'this.#form = (this.#form + hash) | 0;', ''],
+    'replayedResults',
   ),
   'right-replica-stops': {
     rule: 'forks',

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decodePayload, encodePayload } from '@gaios/proto';
+import { SMCtx } from '@gaios/sm-base';
 import { SqliteStateMachine, StrictSqliteMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import type { MemoryNetwork } from '@gaios/testkit';
 import { TestCluster } from '@gaios/testkit/cluster';
@@ -96,7 +97,7 @@ const mixedSqlite = async (): Promise<void> => {
         endOf(() =>
           cluster
             .node(nodeId)
-            .propose(0, Uint8Array.of(2), 2)
+            .propose(0, Uint8Array.of(2), new SMCtx(2, {}))
             .then(({ result }) => result),
         ),
       ]);

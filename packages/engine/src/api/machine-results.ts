@@ -115,6 +115,8 @@ export interface Traits {
   readonly versionMistake: string | undefined;
   /** The source text of the class. */
   readonly source: string;
+  /** The source text of its `stateHash`, if it has one. */
+  readonly hashSource: string;
   /** The number of `migrations` of a `SqliteStateMachine`, or 0. */
   readonly migrations: number;
   /** Whether it is a `SqliteStateMachine`. On a thread, the hash of its rows takes the place of `stateHash`. */
@@ -131,6 +133,7 @@ export const traitsOf = (machine: StateMachine): Traits => {
     className: classNameOf(machine),
     versionMistake: versionMistakeOf(machine),
     source: String((Object.getPrototypeOf(machine) as object).constructor),
+    hashSource: String(Reflect.get(machine, 'stateHash') ?? ''),
     migrations: Array.isArray(migrations) ? migrations.length : 0,
     hasRows: CONTENTS in machine,
   };

@@ -244,6 +244,14 @@ export class CheckpointRounds {
     await waitUntil(this.#parts.clock, isDone, PATIENCE_MAX_MS);
   }
 
+  /** Whether this node has made its checkpoint at that marker, and the machine's files cannot be compared, or have no majority. */
+  provesNothing(instanceId: number, smId: number): boolean {
+    const round = this.#at(instanceId)?.round;
+    if (round === undefined || !this.#own.has(instanceId)) return false;
+    const verdict = round.verdicts().find((each) => each.smId === smId && each.aspect === FILES);
+    return verdict === undefined || verdict.kind === 'split';
+  }
+
   /** Whether another voter has made the same files of this machine at that marker. */
   hasEqualFiles(instanceId: number, smId: number): boolean {
     const round = this.#at(instanceId)?.round;

@@ -21,6 +21,8 @@ export interface Compare {
   readonly trial?: { readonly nodeId: number; readonly smIds: readonly number[] };
   /** A replica that has started waits for these hashes, so no replica rests from its last ones. Absent before 0.11.0. */
   readonly isUrgent?: boolean;
+  /** A node has started with the comparison turned off. No replay of a machine on bytes is held to earlier rounds. Absent before 0.13.0. */
+  readonly isOff?: boolean;
 }
 
 /** What a replica has found in a round. A later value may add to it. */
@@ -34,6 +36,8 @@ export interface Hashes {
   readonly rows: readonly HashRow[];
   /** A hash of the source of each class, by smId. It may differ, and only explains a difference of the rows. */
   readonly code: Readonly<Record<string, string>>;
+  /** A hash of the source of each `stateHash`, by smId. Absent before 0.13.0. */
+  readonly hashCode?: Readonly<Record<string, string>> | undefined;
   /** The version of SQLite, if a machine uses it. Like `code`, it only explains a difference. */
   readonly sqlite?: string | undefined;
   /** Absent before 0.8.0, when the codec could write a text wrongly. */

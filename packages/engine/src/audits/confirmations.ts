@@ -66,15 +66,17 @@ export class Confirmations {
 
   /**
    * Resolves and rejects as `Proposals.start`. After the execution, it rejects with NOT_CONFIRMED, or with the reason
-   * why the wait has ended, and the outcome `executed`.
+   * why the wait has ended, and the outcome `executed`. `isNeeded` is for a confirmation that the caller has not asked for.
+   * It is called after the execution.
    */
-  async run(call: ProposeCall, only?: 'if comparable'): Promise<unknown> {
+  async run(call: ProposeCall, isNeeded?: () => boolean): Promise<unknown> {
     const { timeoutMs = 0, signal } = call.options;
     const untilMs = this.#clock.monotonicMs() + timeoutMs;
-    const confirmation = new Confirmation(call.requests.length, only !== undefined);
+    const confirmation = new Confirmation(call.requests.length, isNeeded !== undefined);
     this.#underWay.add(confirmation);
     try {
       const results = await this.#group.proposals.start({ ...call, confirmation });
+      if (isNeeded?.() === false) return results;
       // Some operations were not executed here. Their results come from a checkpoint.
       for (let count = confirmation.places.length; count < call.requests.length; count++)
         if (confirmation.isLenient) confirmation.confirmed();

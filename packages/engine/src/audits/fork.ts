@@ -2,7 +2,7 @@
 
 import { AUDIT_SM_ID, printable } from '@gaios/sm-base';
 import type { ForkStatus } from '../api/fork-types.ts';
-import { RESULTS, SNAPSHOT } from './bytes/aspects.ts';
+import { HISTORY, RESULTS, SNAPSHOT } from './bytes/aspects.ts';
 
 export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' | 'reaction'> {
   /** The name of the machine's class. */
@@ -43,10 +43,13 @@ export const isFork = (value: unknown): value is Fork => {
 
 const isOfResults = ({ aspects }: Fork): boolean => Object.keys(aspects).join() === RESULTS;
 
+const isOfHistory = ({ aspects }: Fork): boolean => HISTORY in aspects;
+
 const isOfSnapshot = ({ aspects }: Fork): boolean => Object.keys(aspects).join() === SNAPSHOT;
 
 /** Whether a restart must remember the fork. No round could clear the other ones, and they show again if they are still there. */
-export const isLasting = (fork: Fork): boolean => !isOfResults(fork) && !isOfSnapshot(fork);
+export const isLasting = (fork: Fork): boolean =>
+  !isOfResults(fork) && !isOfHistory(fork) && !isOfSnapshot(fork);
 
 /** Says what differs, for example "the replies and state of Wallet (machine 1)". */
 export const subjectOf = ({ smId, name, aspects }: Pick<Fork, 'smId' | 'name' | 'aspects'>): string => {
@@ -79,6 +82,8 @@ const builtInsOf = ({ builtIns }: Fork): string =>
 
 const findingOf = (fork: Fork, nodeId: number, found: string): string => {
   const { cause, source } = fork;
+  if (isOfHistory(fork))
+    return `old operations now have another effect on node ${nodeId}: its replay differs from the log in ${found}`;
   if (isOfResults(fork))
     return `node ${nodeId} differs from other nodes in ${found}, and Gaios cannot compare their states`;
   if (isOfSnapshot(fork)) return `node ${nodeId} has another stateHash after it has loaded ${found}`;
@@ -120,7 +125,13 @@ const adviceOf = (fork: Fork, nodeId: number, groupIdx: number): string => {
   const isReleased = source === 'release';
   // Only the classes of users have a name.
   const causes = name === '' ? '' : `${isReleased ? CAUSES_UNDER_RELEASE : LIKELY_CAUSES}. `;
-  if (isOfResults(fork))
+  if (isOfHistory(fork))
+    return (
+      'The log is safe. Go back to the previous code, and restart the node. ' +
+      'A change of `execute` or `stateHash` needs a higher `static version`. ' +
+      'If the class has a store of its own, or if old operations are meant to have the new effect, see docs/forks.md, "A replay that differs"'
+    );
+  if (isOfResults(fork) && reaction !== 'reloads')
     return (
       'If the results are meant to differ between nodes, give the class a `stateHash`. ' +
       `Otherwise remove the cause, and restart the node. If the class has checkpoints, also choose a state: ${resolve()}`
@@ -140,6 +151,11 @@ const adviceOf = (fork: Fork, nodeId: number, groupIdx: number): string => {
       'The node has started with this state. If its code has changed, go back to the previous code; ' +
       'a change of `execute` or `stateHash` needs a higher `static version`. ' +
       `If going back does not help, run ${resolve()} with a node of the majority`
+    );
+  if (name === '' && reaction === 'waits' && fork.aspects['files'] !== undefined)
+    return (
+      'If equal states can have different results and different files, give the class a `stateHash`. ' +
+      `Otherwise remove the cause. Then restart the node, or run ${resolve()} with a node of the majority`
     );
   if (cause === 'minority' && reaction === 'waits')
     return 'It cannot load the state of another node without checkpoints. Remove the cause, and restart the node (docs/forks.md)';

@@ -39,9 +39,9 @@ export class GroupAudit implements AuditHooks {
   }
 
   /** Call for each executed operation of any machine. */
-  executed(smId: number, result: unknown, hadContext: boolean): void {
+  executed(smId: number, result: unknown, proposer: number, hadContext: boolean): void {
     for (const machine of this.comparison.machines.compared)
-      if (machine.smId === smId) machine.results?.add(result, hadContext);
+      if (machine.smId === smId) machine.results?.add(result, proposer, hadContext);
   }
 
   /** A checkpoint was installed in place of what this process has executed. */
@@ -105,6 +105,7 @@ export class GroupAudit implements AuditHooks {
     this.comparison.schedule.progressed();
     this.comparison.stateRounds.progressed();
     this.comparison.startupCheck.review();
+    this.comparison.replayCheck.progressed();
     const results = this.confirmations.take();
     if (results !== undefined) void proposeAuditValue(this.#parts, results);
   }

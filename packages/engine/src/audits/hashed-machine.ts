@@ -5,7 +5,7 @@ import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gai
 import { versionOf } from '@gaios/sm-base/internal';
 import { isOnThread, traitsOf } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
-import { CONTEXT, RESULTS } from './bytes/aspects.ts';
+import { CONTEXT, FORM, PROPOSED_BY, RESULTS } from './bytes/aspects.ts';
 import { ResultHash } from './bytes/result-hash.ts';
 import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
 import type { TypedMachine, TypedMachines } from './types.ts';
@@ -87,11 +87,23 @@ export class HashedMachine {
 
   /** Other code may return other results. So may a thread, which turns an instance of a class into a plain object. */
   #takeResults(): HashRow[] {
-    const { count, hash, hadContext } = this.results!.take();
+    const { count, hash, form, byProposer, hadContext } = this.results!.take();
     if (count === 0) return [];
     const scheme = `${this.scheme}/${this.code}${isOnThread(this.machine) ? '.thread' : ''}/${count}`;
-    const row: HashRow = [this.smId, RESULTS, scheme, hash];
-    return hadContext ? [row, [this.smId, CONTEXT, '', '']] : [row];
+    const rows: HashRow[] = [
+      [this.smId, RESULTS, scheme, hash],
+      [this.smId, FORM, scheme, form],
+    ];
+    if (hadContext) rows.push([this.smId, CONTEXT, '', '']);
+    if (this.hashesState) return rows;
+    for (const [nodeId, own] of byProposer)
+      rows.push([this.smId, `${PROPOSED_BY}${nodeId}`, `${scheme}/${own.count}`, `${own.hash}`]);
+    return rows;
+  }
+
+  /** Whether there is a hash of its state that can tell a fork from files that only differ in their bytes. */
+  get hashesState(): boolean {
+    return this.machine.stateHash !== undefined || this.contents !== undefined;
   }
 
   /** A switch that is void on only some replicas gives them different schemes, so that no other row would tell. */
@@ -133,6 +145,12 @@ export class HashedMachine {
     }
   }
 }
+
+/** A row of results or of their form, in a scheme that leaves out the code which has returned them. */
+export const ofAnyCode = ([smId, aspect, scheme, hash]: HashRow): HashRow => {
+  const [revision, version, , count] = scheme.split('/');
+  return [smId, aspect, `${revision}/${version}/${count}`, hash];
+};
 
 /** Runs a hashing, and returns its hash. Returns undefined if it has not ended within `workMax`. */
 export const advance = (hashing: Hashing, workMax: number): string | undefined => {

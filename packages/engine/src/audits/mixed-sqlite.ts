@@ -49,19 +49,18 @@ export const confirmedIfMixed = (
 ): Promise<unknown> | undefined => {
   for (const { smId } of call.requests)
     if (usesSqlite(group.machines.get(smId % SM_IDS)))
-      return mayDiffer(group, peers) ? confirmed(group, call) : undefined;
+      return mayDiffer(group, peers) ? confirmed(group, peers, call) : undefined;
   return undefined;
 };
 
-const confirmed = (group: Group, call: ProposeCall): Promise<unknown> | undefined => {
-  // Only the proposer has an `SMCtx`, so its result may rightly differ.
-  if (call.contexts.some((context) => context !== undefined)) return undefined;
+const confirmed = (group: Group, peers: Peers, call: ProposeCall): Promise<unknown> => {
+  // A node that has just started has usually heard its peers by the time of the execution. A result that differs at its
+  // proposer then fails only if the versions do differ.
+  const isNeeded = (): boolean => mayDiffer(group, peers);
   const requests = call.requests.map((request) => wrapValue({ ...unwrapRequest(request), toConfirm: true }));
   const options = { ...call.options, timeoutMs: call.options.timeoutMs ?? group.tuning.timeoutMs };
-  return group.audit.confirmations
-    .run({ ...call, requests, options }, 'if comparable')
-    .catch((error: unknown) => {
-      if (!(error instanceof GaiosError) || error.code !== 'NOT_CONFIRMED') throw error;
-      throw new GaiosError(error.code, DIFFERS, { facts: error.facts, outcome: 'executed', cause: error });
-    });
+  return group.audit.confirmations.run({ ...call, requests, options }, isNeeded).catch((error: unknown) => {
+    if (!(error instanceof GaiosError) || error.code !== 'NOT_CONFIRMED') throw error;
+    throw new GaiosError(error.code, DIFFERS, { facts: error.facts, outcome: 'executed', cause: error });
+  });
 };

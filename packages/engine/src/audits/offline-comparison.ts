@@ -213,16 +213,17 @@ export class OfflineComparison {
   }
 
   /**
-   * The result of a machine on bytes may name its node, or depend on an `smCtx`. So a difference counts only if a majority
-   * had the same result without one, and until a state shows that it does no harm.
+   * The result of a machine on bytes may name its node, or depend on an `smCtx`. So a difference counts only until a state
+   * shows that it does no harm. An `smCtx` can explain only the results of a single voter, since no two nodes share one.
    */
-  #weighResults(round: Round, { smId, aspect, kind }: RowVerdict, nowMs: number): void {
+  #weighResults(round: Round, { smId, aspect, kind, majority }: RowVerdict, nowMs: number): void {
     if (!(this.#machines.get(smId) instanceof ReplayedMachine)) return;
     if (aspect === STATE && kind === 'agreed') {
       this.#agreedMs.set(smId, nowMs);
       if (this.#suspects.delete(smId)) this.#cleared.add(smId);
     }
-    if (aspect !== RESULTS || kind !== 'outvoted' || round.hasAny(smId, CONTEXT)) return;
+    if (aspect !== RESULTS || kind !== 'outvoted') return;
+    if (majority.length === 1 && round.hasAny(smId, CONTEXT)) return;
     if (!this.#cleared.has(smId) && !this.#suspects.has(smId))
       this.#suspects.set(smId, this.#differenceIn(round, smId, [RESULTS]));
   }

@@ -41,6 +41,7 @@ export const report = (
   if (rows.length === 0 || !round.voters.includes(nodeId)) return;
   const { instanceId, checksum } = round;
   const code = Object.fromEntries(machines.map((machine) => [machine.smId, machine.code]));
+  const hashCodes = machines.flatMap(({ smId, hashCode }) => (hashCode ? [[smId, hashCode] as const] : []));
   const sqlite = machines.some(({ replica }) => replica?.hasFiles)
     ? parts.typedMachines.sqliteVersion?.()
     : undefined;
@@ -53,6 +54,7 @@ export const report = (
     checksum,
     rows,
     code,
+    hashCode: hashCodes.length > 0 ? Object.fromEntries(hashCodes) : undefined,
     sqlite,
     hasWholeTexts: true,
   });

@@ -23,6 +23,8 @@ const reloaded = (bank, nodeId, limitMs) =>
 
 describe('a replica that a majority outvotes', () => {
   test.each([
+    ['in memory', InMemory],
+    ['in a folder', InFolder],
     ['in memory, with a hash', Hashed],
     ['in a folder, with a hash', hashed(InFolder)],
     ['on SQLite', InSqlite],
@@ -161,22 +163,23 @@ describe('no replica stops', () => {
     expect(bank.forks).toEqual(['1 minority serves', '2 minority serves', '3 minority serves']);
   });
 
-  test.each([
-    ['without checkpoints', Plain, '3 split serves'],
-    ['in memory', InMemory, '3 minority serves'],
-    ['in a folder', InFolder, '3 split serves'],
-  ])('of a class %s that has no hash, but its other results are reported', async (_, Class, fork) => {
-    const bank = await Bank.start(Class);
-    await bank.payWith({ 3: 25 });
-    await bank.cluster.until('the fork is reported', () => bank.forks.length > 0, 30_000);
-    await bank.cluster.advance(MINUTE_MS);
-    expect([bank.forks, await bank.balances()]).toEqual([[fork], [99, 99, 75]]);
-    expect(bank.told('auditDivergence')).not.toEqual([]);
-  });
+  test.each([Plain, InFolder])(
+    'of %p without a hash that differs only in its own proposals, but that is reported',
+    async (Class) => {
+      const bank = await Bank.start(Class);
+      bank.fees = { 3: 25 };
+      await bank.pay(1, 3);
+      await bank.cluster.until('the fork is reported', () => bank.forks.length > 0, 30_000);
+      await bank.cluster.advance(MINUTE_MS);
+      expect([bank.forks, await bank.balances()]).toEqual([['3 split serves'], [99, 99, 75]]);
+      expect(bank.told('auditDivergence')).not.toEqual([]);
+    },
+  );
 
   test('and the advice for other results ends their fork', async () => {
     const bank = await Bank.start(InFolder);
-    await bank.payWith({ 3: 25 });
+    bank.fees = { 3: 25 };
+    await bank.pay(1, 3);
     await bank.cluster.until('the fork is reported', () => bank.forks.length > 0, 30_000);
     expect(advised('fork', bank.group(1).forks[0].text)).toContain('resolve');
     await bank.cluster.complete(bank.cluster.node(3).reloadState(0, 1));
@@ -253,14 +256,6 @@ describe('a correct program has no fork', () => {
   });
 });
 
-test('other results are found although an operation had an smCtx', async () => {
-  const bank = await Bank.start(InMemory);
-  bank.fees = { 1: 25 };
-  await bank.pay(new SMCtx(1, 'mine'));
-  await bank.cluster.until('the fork is reported', () => bank.forks.length > 0, 30_000);
-  expect(bank.forks).toEqual(['1 minority serves']);
-});
-
 test.each([1, 3])('a group of %i is silent once its last operation is compared', async (voters) => {
   const bank = await Bank.start(InSqlite, { voters });
   await bank.pay();
@@ -279,5 +274,5 @@ test('a node with 300 groups compares each a third as often', async () => {
   await bank.cluster.advance(14_000);
   expect(bank.group(1).chosenUpTo).toBe(chosenUpTo);
   await bank.cluster.advance(10_000);
-  expect(bank.forks).toEqual(['3 split serves']);
+  expect(bank.forks).toEqual(['3 minority waits']);
 });

@@ -20,6 +20,16 @@ export const versionBugs = {
       replace: 'if (isSame === false) return false;',
     },
   ),
+  'context-skips-confirmation': bug(
+    'versions',
+    'a call with an SMCtx is not confirmed while the voters have different versions of SQLite',
+    probe('mixedSqlite'),
+    {
+      file: 'packages/engine/src/audits/mixed-sqlite.ts',
+      find: 'const isNeeded = (): boolean => mayDiffer(group, peers);',
+      replace: 'const isNeeded = (): boolean => !call.contexts.some(Boolean) && mayDiffer(group, peers);',
+    },
+  ),
   'old-rejection-is-marked': bug(
     'versions',
     'a thrown rejection gets its new reply before all nodes know that',

@@ -7,7 +7,7 @@ import { inSlices, type Slices } from '@gaios/sm-base';
 import { whileReadable } from '@gaios/sm-base/internal';
 import { checkStateHash } from '../../api/machine-results.ts';
 import type { HashRow } from '../comparison-values.ts';
-import { HashedMachine, short } from '../hashed-machine.ts';
+import { HashedMachine, ofAnyCode, short } from '../hashed-machine.ts';
 import { STATE } from '../round.ts';
 import { RESULTS } from './aspects.ts';
 
@@ -16,12 +16,12 @@ const UNPAUSED: Slices = { pause: () => undefined, hold: () => () => {} };
 export class ReplayedMachine extends HashedMachine {
   /** A voter's row, in the scheme that the replay's hash of the same thing has. */
   comparable(row: HashRow): HashRow {
-    const [smId, aspect, scheme, hash] = row;
+    const [, aspect, scheme] = row;
     if (aspect !== RESULTS) return row;
-    const [revision, version, code = '', count] = scheme.split('/');
+    const [, , code = ''] = scheme.split('/');
     // A thread turns an instance of a class into a plain object.
     if (code.endsWith('.thread') && this.results!.hadInstance) return row;
-    return [smId, aspect, `${revision}/${version}/${count}`, hash];
+    return ofAnyCode(row);
   }
 
   override takeOutcomes(): HashRow[] {

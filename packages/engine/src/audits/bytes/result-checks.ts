@@ -1,8 +1,10 @@
 /**
  * What follows if the replicas of a machine on bytes have returned different results. That proves nothing, since a result may
- * name its node. So the states are compared, and they decide. If they cannot be compared, the results are reported as a fork.
+ * name its node. So the states are compared, and they decide. If they cannot be compared, the results are reported as a fork,
+ * and stop the replica if no correct program could have caused them (result-evidence.ts).
  */
 
+import type { ForkStatus } from '../../api/fork-types.ts';
 import { sleep, waitUntil } from '../../util/sleep.ts';
 import { limited } from '../../util/with-timeout.ts';
 import type { CheckpointRounds } from '../checkpoint-rounds.ts';
@@ -18,6 +20,8 @@ import type { AuditedCheckpoints, AuditParts } from '../types.ts';
 const REST = { firstMs: 600_000, factor: 10, maxMs: 86_400_000 };
 /** Each voter waits this much longer than the one before it, so that usually only one asks for a checkpoint. */
 const STAGGER_MS = 500;
+/** How long a difference with an `smCtx` waits for a proposal of another node, which may show that only proposers differ. */
+const CONTEXT_PATIENCE_MS = 30_000;
 
 interface Comparers {
   readonly machines: ComparedMachines;
@@ -27,14 +31,17 @@ interface Comparers {
   readonly checkpointRounds: CheckpointRounds;
 }
 
+/** A replica that is outvoted does not wait for the rest that weaker evidence has caused. */
+const restKeyOf = ({ smId, evidence }: ComparedMachine): string => `${smId}/${evidence.proof !== undefined}`;
+
 export class ResultChecks {
   checkpoints: AuditedCheckpoints | undefined;
   /** The round whose results are being followed up. There is one at a time. */
   round: Round | undefined;
   readonly #parts: AuditParts;
   readonly #comparers: Comparers;
-  /** By smId. */
-  readonly #rests = new Map<number, { readonly ms: number; readonly untilMs: number }>();
+  /** By `restKeyOf`. */
+  readonly #rests = new Map<string, { readonly ms: number; readonly untilMs: number }>();
 
   constructor(parts: AuditParts, comparers: Comparers) {
     this.#parts = parts;
@@ -44,6 +51,7 @@ export class ResultChecks {
   /** Call when a round has heard a report. Before the end of the startup check, the results are those of a log that other code has executed. */
   heard(round: Round): void {
     const isLive = round.instanceId > this.#comparers.forks.checkEndedAt;
+    this.#weigh(round, isLive);
     if (this.round !== undefined || !isLive || this.#differing(round).length === 0) return;
     this.round = round;
     void this.#followUp(round).finally(() => (this.round = undefined));
@@ -51,7 +59,46 @@ export class ResultChecks {
 
   /** A checkpoint has replaced the states. */
   restored(): void {
+    const { machines, forks } = this.#comparers;
     this.#rests.clear();
+    if (forks.isForked && machines.all.some(({ evidence }) => evidence.restsOnFiles))
+      void this.#compareAfterReload();
+    for (const { evidence } of machines.all)
+      if (forks.isForked) evidence.forget();
+      else evidence.replaced();
+  }
+
+  /** Compares the files while the states are known to be equal, to learn whether a load changes their bytes. */
+  async #compareAfterReload(): Promise<void> {
+    const { clock, group } = this.#parts;
+    await waitUntil(clock, () => group.refusal(true) === undefined, CONTESTED_MS);
+    this.checkpoints?.request();
+  }
+
+  #weigh(round: Round, isLive: boolean): void {
+    const { self, replayTo } = this.#parts;
+    const hasCheckpoints = this.checkpoints?.areOffered === true;
+    // Without checkpoints, a restart must stop again for a difference that its replay repeats.
+    if (!isLive && (hasCheckpoints || round.instanceId > replayTo)) return;
+    for (const machine of this.#comparers.machines.compared.filter(({ lacksHash }) => lacksHash)) {
+      machine.evidence.weigh(round, { smId: machine.smId, nodeId: self.nodeId, isLive });
+      if (!hasCheckpoints) this.#stopIfOutvoted(machine);
+    }
+  }
+
+  /** Call if no checkpoint can decide. Returns whether the results alone have outvoted this replica. */
+  #stopIfOutvoted(machine: ComparedMachine): boolean {
+    const { forks } = this.#comparers;
+    const { smId, evidence } = machine;
+    if (evidence.proof === undefined) return false;
+    const { instanceId, majority } = evidence.proof;
+    const hasStopped = ({ nodeId, reaction }: ForkStatus): boolean =>
+      reaction !== 'serves' && majority.some((each) => each.nodeId === nodeId);
+    // Only a minority may stop, also if a node of that majority was outvoted in another round.
+    if (forks.status.some(hasStopped)) return false;
+    const verdicts = [{ aspect: RESULTS, kind: 'outvoted', majority }] as const;
+    forks.outvoted({ smId, machine, instanceId, verdicts, isProven: true }, false);
+    return true;
   }
 
   #differing(round: Round): ComparedMachine[] {
@@ -62,27 +109,31 @@ export class ResultChecks {
     return round
       .verdicts()
       .filter(({ aspect, kind }) => aspect === RESULTS && differs(kind))
-      .filter(({ smId }) => nowMs >= (this.#rests.get(smId)?.untilMs ?? nowMs))
-      .flatMap(({ smId }) => this.#comparers.machines.get(smId) ?? []);
+      .flatMap(({ smId }) => this.#comparers.machines.get(smId) ?? [])
+      .filter((machine) => nowMs >= (this.#rests.get(restKeyOf(machine))?.untilMs ?? nowMs));
   }
 
   async #followUp(round: Round): Promise<void> {
     const { clock, self } = this.#parts;
-    const { detector, forks, stateRounds } = this.#comparers;
+    const { detector, forks, stateRounds, checkpointRounds } = this.#comparers;
     const { instanceId } = round;
     await sleep(clock, CONTESTED_MS + STAGGER_MS * round.voters.indexOf(self.nodeId));
     const differing = round.isOver ? [] : this.#differing(round);
-    for (const { smId } of differing) this.#rest(smId, instanceId);
+    for (const machine of differing) this.#rest(machine, instanceId);
     const undecided = (): ComparedMachine[] =>
       differing.filter(({ smId }) => !round.isOver && !detector.hasDecided(smId, instanceId));
     const isHashed = ({ smId }: ComparedMachine): boolean => stateRounds.smIds.includes(smId);
     if (undecided().some(isHashed)) await this.#inTurn(async () => void (await stateRounds.askAtOnce()));
     const hasCheckpoints = this.checkpoints?.areOffered === true;
     if (hasCheckpoints && !undecided().every(isHashed)) await this.#compareCheckpoints(round);
-    for (const machine of undecided()) {
+    for (const machine of differing) {
       const { smId } = machine;
       // A later round will compare a hash.
-      if (isHashed(machine) || (hasCheckpoints && machine.hashesState) || round.hasAny(smId, CONTEXT))
+      if (isHashed(machine) || (hasCheckpoints && machine.hashesState)) continue;
+      const isExplained = undecided().includes(machine) && (await this.#dependsOnContext(machine, round));
+      if (round.isOver) return;
+      const isAlone = !hasCheckpoints || checkpointRounds.provesNothing(checkpointRounds.lastMarker, smId);
+      if ((isAlone && this.#stopIfOutvoted(machine)) || isExplained || !undecided().includes(machine))
         continue;
       forks.split({
         smId,
@@ -93,11 +144,23 @@ export class ResultChecks {
     }
   }
 
-  #rest(smId: number, instanceId: number): void {
+  /** Whether an `smCtx` explains the results of this round, since those of another proposer have differed in the same way. */
+  async #dependsOnContext({ smId, evidence }: ComparedMachine, round: Round): Promise<boolean> {
+    if (!round.hasAny(smId, CONTEXT)) return false;
+    const isKnown = (): boolean =>
+      round.isOver || evidence.proof !== undefined || evidence.variesByNode || evidence.variesAtProposer;
+    for (let ms = 0; ms < CONTEXT_PATIENCE_MS && !isKnown(); ms += STAGGER_MS)
+      await sleep(this.#parts.clock, STAGGER_MS);
+    return evidence.variesAtProposer && !evidence.variesByNode;
+  }
+
+  #rest(machine: ComparedMachine, instanceId: number): void {
+    const { smId } = machine;
+    const key = restKeyOf(machine);
     const { clock, group, telemetry } = this.#parts;
-    const before = this.#rests.get(smId)?.ms;
+    const before = this.#rests.get(key)?.ms;
     const ms = before === undefined ? REST.firstMs : Math.min(REST.maxMs, REST.factor * before);
-    this.#rests.set(smId, { ms, untilMs: clock.monotonicMs() + ms });
+    this.#rests.set(key, { ms, untilMs: clock.monotonicMs() + ms });
     if (before !== undefined) return;
     const message =
       'a state machine has returned different results on different nodes, so its states are compared';

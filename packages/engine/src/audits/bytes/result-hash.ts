@@ -15,12 +15,24 @@ const BYTES_PER_VALUE = 256;
 const LARGE_MAX = 4;
 /** From this length on, zlib is faster than a loop. */
 const LONG = 64;
+/** What a value of each type adds to the form. */
+const [NUMBER, BIGINT, BOOLEAN, OTHER] = [mix(10, 1), mix(10, 2), mix(10, 3), mix(10, 4)];
 const FLOAT = new DataView(new ArrayBuffer(8));
+
+/** The results of the operations that one node has proposed. */
+export interface ProposerResults {
+  count: number;
+  hash: number;
+}
 
 export interface HashedResults {
   /** Equally many results up to one instance are those of the same operations. */
   readonly count: number;
   readonly hash: string;
+  /** A hash of the types, keys and texts in the results. Results that differ only in numbers and booleans have the same form. */
+  readonly form: string;
+  /** By the id of the proposing node. */
+  readonly byProposer: ReadonlyMap<number, Readonly<ProposerResults>>;
   /** Whether an operation had an `smCtx`, which only its proposer has. */
   readonly hadContext: boolean;
 }
@@ -30,18 +42,25 @@ export class ResultHash {
   /** Whether a result has ever had an instance of the user's classes. */
   hadInstance = false;
   #hash = 0;
+  #form = 0;
+  #byProposer = new Map<number, ProposerResults>();
   #hadContext = false;
   #large = 0;
   #valuesLeft = 0;
 
-  add(result: unknown, hadContext = false): void {
+  add(result: unknown, proposer = 0, hadContext = false): void {
     if (result === EXECUTED_BEFORE) return void this.take();
     this.count++;
     this.#hadContext ||= hadContext;
     if (this.#large === LARGE_MAX) return;
     this.#valuesLeft = VALUES_MAX;
     try {
-      this.#hash = mix(this.#hash, this.#of(result));
+      const hash = this.#of(result);
+      this.#hash = mix(this.#hash, hash);
+      let own = this.#byProposer.get(proposer);
+      if (own === undefined) this.#byProposer.set(proposer, (own = { count: 0, hash: 0 }));
+      own.count++;
+      own.hash = mix(own.hash, hash);
     } catch {
       // A getter or a proxy has thrown.
     }
@@ -50,8 +69,15 @@ export class ResultHash {
 
   /** Starts anew. */
   take(): HashedResults {
-    const taken = { count: this.count, hash: `${this.#hash}`, hadContext: this.#hadContext };
-    this.count = this.#hash = this.#large = 0;
+    const taken = {
+      count: this.count,
+      hash: `${this.#hash}`,
+      form: `${this.#form}`,
+      byProposer: this.#byProposer,
+      hadContext: this.#hadContext,
+    };
+    this.count = this.#hash = this.#form = this.#large = 0;
+    this.#byProposer = new Map();
     this.#hadContext = false;
     return taken;
   }
@@ -60,19 +86,28 @@ export class ResultHash {
   #of(value: unknown): number {
     if (--this.#valuesLeft < 0) return 0;
     if (typeof value === 'number') {
+      this.#inForm(NUMBER);
       FLOAT.setFloat64(0, value + 0);
       return Number.isNaN(value) ? 1 : mix(mix(2, FLOAT.getInt32(0)), FLOAT.getInt32(4));
     }
-    if (typeof value === 'string' || typeof value === 'bigint') return this.#ofBytes(`${value}`);
+    if (typeof value === 'string') return this.#inForm(this.#ofBytes(value));
+    this.#inForm(typeof value === 'bigint' ? BIGINT : typeof value === 'boolean' ? BOOLEAN : OTHER);
+    if (typeof value === 'bigint') return this.#ofBytes(`${value}`);
     if (typeof value !== 'object' || value === null) return value === true ? 3 : value === false ? 4 : 0;
     if (Array.isArray(value)) return this.#ofArray(value);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === null || Object.getPrototypeOf(prototype) === null) return this.#ofObject(value);
-    if (types.isUint8Array(value)) return this.#ofBytes(value);
+    if (types.isUint8Array(value)) return this.#inForm(this.#ofBytes(value));
     if (types.isMap(value) || types.isSet(value)) return this.#ofCollection(value);
-    if (types.isDate(value)) return this.#of(value.getTime());
+    if (types.isDate(value)) return this.#inForm(this.#of(value.getTime()));
     this.hadInstance = true;
     return 0;
+  }
+
+  /** Adds a hash to the form, in which the order does not count, and returns that hash. */
+  #inForm(hash: number): number {
+    this.#form = (this.#form + hash) | 0;
+    return hash;
   }
 
   #ofArray(items: readonly unknown[]): number {
@@ -86,7 +121,7 @@ export class ResultHash {
     let hash = 6;
     for (const key in object) {
       const item = (object as Record<string, unknown>)[key];
-      if (item !== undefined) hash = (hash + mix(this.#ofBytes(key), this.#of(item))) | 0;
+      if (item !== undefined) hash = (hash + mix(this.#inForm(this.#ofBytes(key)), this.#of(item))) | 0;
       if (this.#valuesLeft < 0) return 0;
     }
     return hash;

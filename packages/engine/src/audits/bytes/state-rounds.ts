@@ -12,7 +12,7 @@ import type { Forks } from '../forks.ts';
 import { CHECK_LIMITS, type Asker } from '../../util/hash-turns.ts';
 import { proposeAuditValue } from '../propose.ts';
 import { isMajority } from '../round.ts';
-import type { AuditParts } from '../types.ts';
+import type { AuditedCheckpoints, AuditParts } from '../types.ts';
 
 /** The least time before a round, in units of `compareIntervalMs`. */
 const INTERVALS = 6;
@@ -24,6 +24,8 @@ const FOLLOWER_DELAY = 0.5;
 const PAUSE_SHARE = 0.25;
 /** A machine is left out once its slow hashes in a row have taken this many times the limit. One may have met a pause of the process. */
 const LIMITS_MAX = 2;
+/** A single node takes its first hash only if its last checkpoint is this small. Without a checkpoint, its log must be this short. */
+const SMALL = { bytes: 16 << 20, instances: 100_000 };
 
 /** The same text for each group, so that the status has it once. */
 const slowLine = (machine: string): string =>
@@ -36,6 +38,7 @@ export const throwingLine = (machine: string): string =>
 export class StateRounds implements Due, Asker {
   dueMs = Infinity;
   heapIndex = -1;
+  checkpoints: AuditedCheckpoints | undefined;
   /** Called after each hash that has not thrown. */
   onHashed: (machine: ComparedMachine) => void = () => {};
   readonly #parts: AuditParts;
@@ -89,7 +92,7 @@ export class StateRounds implements Due, Asker {
   async ask(): Promise<void> {
     const { hashTurns } = this.#parts;
     const changed = this.#mayAsk ? this.#changed : [];
-    const untried = this.mayTry ? changed.filter((smId) => !this.#quick.has(smId)) : [];
+    const untried = this.#mayTryNow ? changed.filter((smId) => !this.#quick.has(smId)) : [];
     const states = changed.filter((smId) => this.#quick.has(smId));
     this.#step = 'idle';
     if (untried.length + states.length === 0) return;
@@ -129,7 +132,7 @@ export class StateRounds implements Due, Asker {
   /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */
   hash({ states, trial, isUrgent = false }: Compare, instanceId: number): Promise<HashRow[]> | undefined {
     if (states !== undefined) return this.#hashForRound(states, instanceId, isUrgent);
-    if (trial?.nodeId !== this.#parts.self.nodeId || !this.mayTry) return undefined;
+    if (trial?.nodeId !== this.#parts.self.nodeId || !this.#mayTryNow) return undefined;
     return this.#timed(this.#hashable(trial.smIds, instanceId, isUrgent)).then(() => []);
   }
 
@@ -256,9 +259,19 @@ export class StateRounds implements Due, Asker {
   }
 
   get #mayAsk(): boolean {
-    return (
-      this.#members.length > 1 && this.#changed.length > 0 && this.#parts.group.refusal(true) === undefined
-    );
+    return this.#changed.length > 0 && this.#parts.group.refusal(true) === undefined;
+  }
+
+  /** The machines whose present state no round has, and whose hash is known to be quick. */
+  get unrecorded(): number[] {
+    return this.#changed.filter((smId) => this.#quick.has(smId));
+  }
+
+  /** A single node records hashes for its next replay (replay-check.ts). It has no follower to try them, so its state must be small. */
+  get #mayTryNow(): boolean {
+    if (this.#members.length > 1) return this.mayTry;
+    const bytes = this.checkpoints?.newestBytes ?? 0;
+    return bytes > 0 ? bytes <= SMALL.bytes : this.#parts.group.view.chosenUpTo <= SMALL.instances;
   }
 
   /** The first hash may block this process. So it waits while the group needs this voter because another one is down, or in its own first hash. */
