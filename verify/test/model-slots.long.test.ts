@@ -10,7 +10,7 @@ import type { SlotScenarioName } from '../src/slots/model-search.ts';
 const program = fileURLToPath(new URL('../dist/cli/model.js', import.meta.url));
 const search = (...flags: string[]) => promisify(execFile)(process.execPath, [program, '--slots', ...flags]);
 
-test.each(['one-move', 'there-and-back', 'rivals'])(
+test.each(['one-move', 'there-and-back', 'rivals', 'early-copy', 'empty-slot', 'early-rivals'])(
   'no schedule of "%s" breaks a rule of slots, and every move can end',
   async (name) => {
     const { stdout } = await search(name);
@@ -27,6 +27,10 @@ const findings: Record<SlotModelBug, [SlotScenarioName, string]> = {
   'expect-old-epoch': ['late-operator', 'data is lost'],
   'activate-on-any-release': ['rivals', 'a linearizable read would be wrong'],
   'no-discard': ['one-move', 'a move can never end'],
+  'write-leaves-row': ['early-copy', 'data is lost'],
+  'restart-keeps-pages': ['early-and-back', 'data is lost'],
+  'early-copy-after-freeze': ['early-copy', 'data is lost'],
+  'empty-without-check': ['early-rivals', 'data is lost'],
 };
 
 test.each(Object.entries(findings))(

@@ -1,5 +1,5 @@
 /** `gaios/internal`: for the `gaios` command and the testkit. The package that users install does not export it. */
-export { autopilotOf, repairOf, replicaPosition } from './node.ts';
+export { autopilotOf, repairOf, replicaPosition, slotMovesOf } from './node.ts';
 export type { ReplicaPosition } from './replica-position.ts';
 export { ABORT_START } from './assembly.ts';
 export { checkStart } from './start/check-start.ts';

@@ -66,6 +66,8 @@ export class RunExtension implements Extension {
   }
 
   mayThrow(machine: StateMachine): boolean {
+    // The class of another workload says so itself.
+    if ('mayThrow' in machine) return true;
     return [KvMachine, SnapshotKv, FilesKv, ReplayKv].some((Class) => machine instanceof Class);
   }
 

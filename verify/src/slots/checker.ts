@@ -2,7 +2,19 @@
 
 import { ownerIn, violated, type Cut } from '@gaios/testkit/internal';
 import type { AllGroups } from '@gaios/testkit/sim';
-import { ALL, applyTo, decode, GROUPS, idsIn, KEYS, listIn, LISTS, slotOf, type Contents } from './lists.ts';
+import {
+  ALL,
+  applyTo,
+  decode,
+  GROUPS,
+  idsIn,
+  KEYS,
+  LATE_KEYS,
+  listIn,
+  LISTS,
+  slotOf,
+  type Contents,
+} from './lists.ts';
 
 export class SlotChecker {
   readonly #count: (what: string) => void;
@@ -76,7 +88,7 @@ export class SlotChecker {
       cut[groupIdx] = [instance];
       if (all[at + 1]?.instance.nowMs === instance.nowMs) continue;
       const where = at + 1 === all.length ? 'at the end' : `at the agreed time ${instance.nowMs}`;
-      for (const key of KEYS) {
+      for (const key of [...KEYS, ...LATE_KEYS]) {
         const owner = ownerIn(cut, LISTS, slotOf(key), GROUPS, where);
         const [list, expected] = [listIn(contents[owner]!, key), written.get(key) ?? ''];
         // Within one millisecond, the groups are in no particular order here.
@@ -95,12 +107,18 @@ export class SlotChecker {
   }
 
   #countSteps(before: Cut[number][number] | undefined, { slots }: Cut[number][number]): void {
-    for (const [slot, { state, epoch }] of slots.get(LISTS) ?? []) {
-      const earlier = before?.slots.get(LISTS)?.get(slot)?.state;
+    for (const [slot, { state, epoch, isEarly, isTouched }] of slots.get(LISTS) ?? []) {
+      const row = before?.slots.get(LISTS)?.get(slot);
+      const earlier = row?.state;
       if (earlier === 'leaving' && state === 'owned') this.#count('thaw');
       if (earlier === 'arriving' && state === 'dropping') this.#count('discard');
       if (earlier === 'arriving' && state === 'owned') this.#count('move');
       if (earlier === 'gone' && state === 'arriving' && epoch > 0) this.#count('return');
+      if (earlier === 'owned' && state === 'dropping' && isEarly === true)
+        this.#count('release without a freeze');
+      if (earlier === 'owned' && state === 'gone') this.#count('release of an empty slot');
+      if (earlier === 'dropping' && state === 'arriving') this.#count('second copy');
+      if (row?.isTouched !== true && isTouched === true) this.#count('write during an early copy');
     }
   }
 }

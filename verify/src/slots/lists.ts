@@ -23,12 +23,17 @@ export interface Contents {
 
 export const slotOf = (key: string): number => slotOfKey(key, GROUPS);
 
-/** Three slots with two keys each. */
-export const KEYS: readonly string[] = [0, 1, 2].flatMap((slot) => {
+const keysIn = (slot: number, count: number): string[] => {
   const keys: string[] = [];
-  for (let number = 0; keys.length < 2; number++) if (slotOf(`k${number}`) === slot) keys.push(`k${number}`);
+  for (let number = 0; keys.length < count; number++)
+    if (slotOf(`k${number}`) === slot) keys.push(`k${number}`);
   return keys;
-});
+};
+
+/** Three slots with two keys each. */
+export const KEYS: readonly string[] = [0, 1, 2].flatMap((slot) => keysIn(slot, 2));
+/** A key for each of some further slots. It is first written while the empty slots move. */
+export const LATE_KEYS: readonly string[] = [3, 4, 5, 6, 7, 8, 9, 10].flatMap((slot) => keysIn(slot, 1));
 
 /** A write is a key and an id, and a page is a key and its list. */
 export const encode = (key: string, text: string): Uint8Array => Buffer.from(`${key}=${text}`);
@@ -77,6 +82,8 @@ const pageOf = ({ lists }: Contents, slot: number, after = ''): SlotPage | undef
 export class Lists extends SnapshotStateMachine<string> {
   static readonly groups = GROUPS;
   readonly smId = LISTS;
+  /** Lets the fault `throwingMachine` strike this class. */
+  readonly mayThrow = true;
   #contents: Contents = { lists: [], writes: 0 };
 
   execute(value: Uint8Array, context: ExecuteContext): string | Promise<string> {
@@ -104,6 +111,15 @@ export class Lists extends SnapshotStateMachine<string> {
     const pieces: Uint8Array[] = [];
     for await (const piece of bytes) pieces.push(piece);
     this.#contents = JSON.parse(Buffer.concat(pieces).toString()) as Contents;
+  }
+}
+
+/** A second version, whose `exportSlot` finds keys only by an index that this version builds. */
+export class IndexedLists extends Lists {
+  static readonly version = 2;
+
+  override exportSlot(slot: number, after: string | undefined, at?: QueryContext): SlotPage | undefined {
+    return at?.version === 2 ? super.exportSlot(slot, after) : undefined;
   }
 }
 

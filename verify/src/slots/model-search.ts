@@ -3,11 +3,15 @@
 import { firstState, isAtRest, stateAfter, stepsOf, violationIn } from './model.ts';
 import type { SlotBounds, State } from './model.ts';
 
-/** CI exhausts the first three. The last two have about five million states each. */
+/** CI exhausts the first six. The last two have about five million states each. */
 export const slotScenarios = {
   'one-move': { groups: 2, moves: 1, writes: 1, drivers: 2 },
   'there-and-back': { groups: 2, moves: 2, writes: 1, drivers: 1 },
   rivals: { groups: 3, moves: 2, writes: 0, drivers: 1 },
+  'early-copy': { groups: 2, moves: 1, writes: 1, drivers: 2, copies: ['early'] },
+  'empty-slot': { groups: 2, moves: 1, writes: 1, drivers: 2, copies: ['ifEmpty'], isEmpty: true },
+  'early-rivals': { groups: 3, moves: 2, writes: 0, drivers: 1, copies: ['', 'early', 'ifEmpty'] },
+  'early-and-back': { groups: 2, moves: 2, writes: 1, drivers: 1, copies: ['', 'early', 'ifEmpty'] },
   'late-operator': { groups: 2, moves: 3, writes: 0, drivers: 2 },
   'two-drivers': { groups: 2, moves: 2, writes: 1, drivers: 2 },
   'three-groups': { groups: 3, moves: 2, writes: 1, drivers: 1 },

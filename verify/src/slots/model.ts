@@ -17,6 +17,10 @@ export const slotModelBugs = {
   'expect-old-epoch': 'a group expects a slot in an epoch that it knows to be over',
   'activate-on-any-release': 'a destination takes a slot that was released to another group',
   'no-discard': 'a destination keeps the copy of a move that was given up',
+  'write-leaves-row': 'a write during an early copy leaves the row of the source as it was',
+  'restart-keeps-pages': 'the frozen copy is imported on top of the early one',
+  'early-copy-after-freeze': 'a driver releases a frozen slot for an early copy',
+  'empty-without-check': 'a slot moves with the empty ones although it has a key',
 } as const;
 export type SlotModelBug = keyof typeof slotModelBugs;
 
@@ -26,8 +30,17 @@ export interface SlotBounds {
   /** At most 3. One call of the client may end as `unknown`. */
   readonly writes: number;
   readonly drivers: number;
+  /** The kinds of moves that operators begin. Default: only frozen ones. */
+  readonly copies?: readonly Copy[];
+  /** Whether the slot begins without a key. */
+  readonly isEmpty?: boolean;
   readonly bug?: SlotModelBug | undefined;
 }
+
+/** Empty for a frozen copy. The rows of an `ifEmpty` step take effect one by one, so one slot shows all that such a step can do. */
+type Copy = '' | 'early' | 'ifEmpty';
+/** For `owned`, the copier, with a `!` after a write. For `dropping`, whether the slot is copied again. */
+type Mark = Copy | `${number}` | `${number}!` | 'again';
 
 /** The cursor is the last key that has arrived: empty at first, and `COPIED` after the last page. */
 type Row = readonly [
@@ -35,6 +48,7 @@ type Row = readonly [
   epoch: number,
   peer: number,
   cursor: string,
+  mark?: Mark,
 ];
 /** The effect is the key to import, `DROP`, or empty. */
 type SentStep = readonly [group: number, row: Row, effect: string];
@@ -76,10 +90,10 @@ const DROP = '-';
 const IDLE: Driver = ['idle'];
 const NO_CALL: State['call'] = ['idle', 0];
 
-export const firstState = ({ groups, moves, drivers }: SlotBounds): State => ({
+export const firstState = ({ groups, moves, drivers, isEmpty }: SlotBounds): State => ({
   rows: Array.from({ length: groups }, (_, group): Row => [group === 0 ? 'owned' : 'gone', 0, 0, '']),
-  data: Array.from({ length: groups }, (_, group) => (group === 0 ? 'a' : '')),
-  all: 'a',
+  data: Array.from({ length: groups }, (_, group) => (group === 0 && !isEmpty ? 'a' : '')),
+  all: isEmpty ? '' : 'a',
   steps: [],
   drivers: Array.from({ length: drivers }, () => IDLE),
   movesLeft: moves,
@@ -116,25 +130,32 @@ export function* stepsOf(state: State, bounds: SlotBounds): Generator<Step> {
   yield* stepsOfCalls(state, bounds);
 }
 
-function* stepsOfGroups({ steps, rows, data, drivers }: State): Generator<Step> {
-  for (const [group, row, effect] of steps) {
-    const outdated = (driver: Driver): Driver => {
-      if (driver[0] === 'row' && driver[1] === group) return ['row', group, driver[2], false];
-      if (driver[0] !== 'rows') return driver;
-      const [, self, own, isFresh, peers, isPeersFresh] = driver;
-      return ['rows', self, own, isFresh && self !== group, peers, isPeersFresh && own[2] !== group];
-    };
+/** A change of a row discards the steps for it, and outdates the drivers' copies of it. */
+const withRow = ({ steps, rows, drivers }: State, group: number, row: Row): Partial<State> => {
+  const outdated = (driver: Driver): Driver => {
+    if (driver[0] === 'row' && driver[1] === group) return ['row', group, driver[2], false];
+    if (driver[0] !== 'rows') return driver;
+    const [, self, own, isFresh, peers, isPeersFresh] = driver;
+    return ['rows', self, own, isFresh && self !== group, peers, isPeersFresh && own[2] !== group];
+  };
+  return {
+    rows: rows.with(group, row),
+    steps: steps.filter(([to]) => to !== group),
+    drivers: drivers.map(outdated),
+  };
+};
+
+function* stepsOfGroups(state: State): Generator<Step> {
+  const { steps, rows, data } = state;
+  for (const [group, row, effect] of steps)
     yield [
       `group ${group} takes ${row.join()} ${effect}`,
       row[0] === 'owned' && rows[group]![0] === 'leaving' ? 'thaw' : 'driver',
       {
-        rows: rows.with(group, row),
+        ...withRow(state, group, row),
         data: data.with(group, effect === DROP ? data[group]!.slice(1) : withKey(data[group]!, effect)),
-        steps: steps.filter(([to]) => to !== group),
-        drivers: drivers.map(outdated),
       },
     ];
-  }
 }
 
 type Act = readonly [
@@ -156,10 +177,10 @@ function* actsOnRow(
   bounds: SlotBounds,
 ): Generator<Act> {
   const [, group, own, isFresh] = driver;
-  const [phase, epoch, peer] = own;
+  const [phase, epoch, peer, , mark] = own;
   if (phase === 'dropping') {
-    const sends: SentStep =
-      state.data[group] === '' ? [group, ['gone', epoch, peer, ''], ''] : [group, own, DROP];
+    const dropped: Row = [mark === 'again' ? 'arriving' : 'gone', epoch, peer, ''];
+    const sends: SentStep = state.data[group] === '' ? [group, dropped, ''] : [group, own, DROP];
     yield [`drops at ${group}`, 'driver', isFresh ? { sends } : {}];
   } else if (driver[0] === 'row') {
     const becomes: Driver = ['rows', group, own, isFresh, state.rows[peer]!, true];
@@ -173,46 +194,80 @@ function* actsOnRow(
 
 function* beginnings({ rows, movesLeft }: State, { bug }: SlotBounds): Generator<Act> {
   for (const [group, row] of rows.entries()) {
-    const [state, epoch] = row;
+    const [state, epoch, , , mark] = row;
     if (state === 'owned' && movesLeft > 0)
       yield [`finds owner ${group}`, 'user', { becomes: ['move', group, epoch], movesLeft: movesLeft - 1 }];
     if (state === 'arriving' || state === 'dropping')
       yield [`reads row ${group}`, 'driver', { becomes: ['row', group, row, true] }];
-    if (state !== 'leaving') continue;
+    // An operator may cancel an early copy.
+    if (state !== 'leaving' && (state !== 'owned' || mark === undefined)) continue;
     const thawed: Row = ['owned', bug === 'thaw-keeps-epoch' ? epoch : epoch + 1, group, ''];
     yield [`gives up at ${group}`, 'thaw', { sends: [group, thawed, ''] }];
   }
 }
 
-function* expectations(owner: number, epoch: number, { rows }: State, { bug }: SlotBounds): Generator<Act> {
+function* expectations(owner: number, epoch: number, { rows }: State, bounds: SlotBounds): Generator<Act> {
+  const { bug, copies = [''] } = bounds;
   for (const [group, [state, known]] of rows.entries()) {
     const isFree = state === 'gone' || (bug === 'expect-before-dropped' && state === 'dropping');
-    if (group !== owner && isFree && (epoch >= known || bug === 'expect-old-epoch'))
-      yield [`asks ${group} to expect`, 'user', { sends: [group, ['arriving', epoch, owner, ''], ''] }];
+    if (group === owner || !isFree || (epoch < known && bug !== 'expect-old-epoch')) continue;
+    for (const copy of copies)
+      yield [`asks ${group} to expect`, 'user', { sends: [group, arriving(epoch, owner, '', copy), ''] }];
   }
 }
 
+const arriving = (epoch: number, peer: number, cursor: string, mark: Mark = ''): Row =>
+  mark === '' ? ['arriving', epoch, peer, cursor] : ['arriving', epoch, peer, cursor, mark];
+
+type Advance = readonly [text: string, step: SentStep] | undefined;
+
 /** What the driver of a destination sends, once it has read the row of the source. */
-const advance = (
-  group: number,
-  [, epoch, peer, cursor]: Row,
-  [state, sourceEpoch, pointer]: Row,
-  { data }: State,
-  { bug }: SlotBounds,
-): readonly [text: string, step: SentStep] | undefined => {
-  if (state === 'owned' && sourceEpoch === epoch)
-    return ['freezes', [peer, ['leaving', epoch, group, ''], '']];
-  if (state === 'leaving' && sourceEpoch === epoch && pointer === group) {
-    if (cursor === COPIED) return ['releases', [peer, ['dropping', epoch + 1, group, ''], '']];
-    // Nothing guards the export, so it may see a slot that has thawed or is being dropped.
-    const page = data[peer]!.split('').find((key) => key > cursor);
-    return [`copies ${page ?? 'the end'}`, [group, ['arriving', epoch, peer, page ?? COPIED], page ?? '']];
+const advance = (group: number, own: Row, source: Row, { data }: State, { bug }: SlotBounds): Advance => {
+  const [[, epoch, peer, cursor, copy], [state, sourceEpoch, pointer, , copier]] = [own, source];
+  const isFrozen = state === 'leaving' && sourceEpoch === epoch && pointer === group;
+  if (isFrozen && (copy === undefined || bug === 'early-copy-after-freeze'))
+    return goOn(group, own, data, bug);
+  if (state === 'owned' && sourceEpoch === epoch) {
+    if (copy === undefined) return ['freezes', [peer, ['leaving', epoch, group, ''], '']];
+    if (copier === `${group}`) return goOn(group, own, data, bug);
+    if (copier === `${group}!`) return afterWrite(group, own, bug);
+    if (cursor === '' && copier === undefined)
+      return ['watches', [peer, ['owned', epoch, peer, '', `${group}`], '']];
   }
   const isReleased = (state === 'dropping' || state === 'gone') && sourceEpoch === epoch + 1;
   if (isReleased && (pointer === group || bug === 'activate-on-any-release'))
     return ['activates', [group, ['owned', epoch + 1, group, ''], '']];
-  return bug === 'no-discard' ? undefined : ['discards', [group, ['dropping', epoch, peer, ''], '']];
+  const discarded: Row = [copy === 'ifEmpty' ? 'gone' : 'dropping', epoch, peer, ''];
+  return bug === 'no-discard' ? undefined : ['discards', [group, discarded, '']];
 };
+
+/** The source has not changed the slot since the copy began. */
+const goOn = (group: number, own: Row, data: State['data'], bug: SlotBounds['bug']): Advance => {
+  const [, epoch, peer, cursor, copy] = own;
+  if (cursor === COPIED)
+    return ['releases', [peer, [copy === 'ifEmpty' ? 'gone' : 'dropping', epoch + 1, group, ''], '']];
+  // Nothing guards the export, so it may see a slot that has been written, has thawed or is being dropped.
+  const found = data[peer]!.split('').find((key) => key > cursor);
+  const page = copy === 'ifEmpty' && bug === 'empty-without-check' ? undefined : found;
+  if (copy === 'ifEmpty' && page !== undefined) return leaveBehind(own);
+  return [`copies ${page ?? 'the end'}`, [group, arriving(epoch, peer, page ?? COPIED, copy), page ?? '']];
+};
+
+/** A write has outdated the early copy. */
+const afterWrite = (group: number, own: Row, bug: SlotBounds['bug']): Advance => {
+  const [, epoch, peer, cursor, copy] = own;
+  if (copy === 'ifEmpty') return leaveBehind(own);
+  const hasPages = cursor !== '' && bug !== 'restart-keeps-pages';
+  return [
+    'restarts',
+    [group, hasPages ? ['dropping', epoch, peer, '', 'again'] : arriving(epoch, peer, ''), ''],
+  ];
+};
+
+const leaveBehind = ([, epoch, peer]: Row): Advance => [
+  'leaves the slot behind',
+  [peer, ['owned', epoch + 1, peer, ''], ''],
+];
 
 /** The search for the slot runs at any time, since other calls of the client share its route. */
 const search = ({ hop, rows, route }: State, { bug }: SlotBounds): Step => {
@@ -250,13 +305,16 @@ function* stepsOfCalls(state: State, bounds: SlotBounds): Generator<Step> {
   if (phase === 'doubt') yield* readAfterDoubt(state);
 }
 
-const arrival = (at: number, { requests, rows, data, all }: State, { bug }: SlotBounds): Partial<State> => {
+const arrival = (at: number, whole: State, { bug }: SlotBounds): Partial<State> => {
+  const { requests, rows, data, all } = whole;
   const [key, group, epoch, fate] = requests[at]!;
-  const [[state, owned], lacksEpoch] = [rows[group]!, bug === 'value-without-epoch'];
+  const [[state, owned, , , copier], lacksEpoch] = [rows[group]!, bug === 'value-without-epoch'];
   if (fate !== '') return {};
   if (state !== 'owned' || (owned !== epoch && !lacksEpoch))
     return lacksEpoch ? { requests: requests.with(at, [key, group, epoch, 'refused']) } : {};
+  const isFirst = copier !== undefined && !copier.endsWith('!') && bug !== 'write-leaves-row';
   return {
+    ...(isFirst && withRow(whole, group, [state, owned, group, '', `${Number(copier)}!`])),
     data: data.with(group, withKey(data[group]!, key)),
     all: withKey(all, key),
     requests: requests.with(at, [key, group, epoch, 'ran']),

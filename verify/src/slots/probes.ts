@@ -1,12 +1,12 @@
 /** Fixed schedules for slots. A random run seldom keeps a copy of a value under way for a whole move, and makes no repair. */
 
-import { GaiosError, type ExecuteContext } from '@gaios/sm-base';
+import { GaiosError, type ExecuteContext, type SlotPage } from '@gaios/sm-base';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { violated } from '@gaios/testkit/internal';
 import { repairOf } from 'gaios/internal';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { SlotChecker } from './checker.ts';
-import { encode, GROUPS, KEYS, Lists, LISTS, slotOf } from './lists.ts';
+import { encode, GROUPS, IndexedLists, KEYS, Lists, LISTS, slotOf } from './lists.ts';
 
 /** It is in slot 0, which begins in group 0. */
 const KEY = KEYS[0]!;
@@ -95,6 +95,16 @@ const checkRepairedOwner = async (cluster: TestCluster): Promise<void> => {
   expectEqual('the owners after the repair', owners, [[1, 2]]);
 };
 
+/** A replica that exports other lists than it was given, as after a fault of its memory. */
+class Spoilable extends Lists {
+  isWrong = false;
+
+  override exportSlot(slot: number, after: string | undefined): SlotPage | undefined {
+    const page = super.exportSlot(slot, after);
+    return page && this.isWrong ? { ...page, bytes: encode(page.last, 'wrong,') } : page;
+  }
+}
+
 export const slotProbes = {
   repairedOwner: (): Promise<void> =>
     onCluster({ learners: 1, groupCount: GROUPS, stateMachines: () => [new Lists()] }, checkRepairedOwner),
@@ -103,8 +113,47 @@ export const slotProbes = {
       for (const groupIdx of [1, 0]) await cluster.complete(cluster.node(1).moveSlot(LISTS, 0, groupIdx));
     }),
   thawedSlot: (): Promise<void> =>
-    checkOldPlaces((cluster) => {
-      const moving = cluster.node(1).moveSlot(LISTS, 0, 1, { pauseMs: 1, timeoutMs: IMPORT_MS / 2 });
-      return cluster.complete(moving.catch(() => {}));
+    checkOldPlaces(async (cluster) => {
+      const moving = cluster.node(1).moveSlot(LISTS, 0, 1, { pauseMs: 1 });
+      moving.catch(() => {});
+      // This write outdates the early copy, so the slot is frozen.
+      await cluster.advance(IMPORT_MS / 2);
+      await cluster.complete(cluster.node(1).stateMachine(LISTS, { key: KEY }).propose(encode(KEY, 'touch')));
+      await cluster.complete(moving.catch(() => {}));
     }),
+  wrongReplica: (): Promise<void> => {
+    const machines = new Map<string, Spoilable>();
+    const make = (groupIdx: number, nodeId: number): Spoilable[] => [
+      machines.set(`${groupIdx}/${nodeId}`, new Spoilable()).get(`${groupIdx}/${nodeId}`)!,
+    ];
+    return onCluster({ groupCount: GROUPS, stateMachines: make }, async (cluster) => {
+      const handle = cluster.node(1).stateMachine(LISTS, { key: KEY });
+      await cluster.complete(handle.propose(encode(KEY, 'id')));
+      machines.get(`0/${cluster.leaderOf(1)!.nodeId}`)!.isWrong = true;
+      await cluster.complete(cluster.node(1).moveSlot(LISTS, 0, 1));
+      expectEqual('the list after the move', await cluster.complete(handle.read(KEY)), 'id,');
+    });
+  },
+  versionNotInForce: (): Promise<void> => {
+    let isDeployed = false;
+    const make = (groupIdx: number): Lists[] => [
+      isDeployed && groupIdx === 0 ? new IndexedLists() : new Lists(),
+    ];
+    return onCluster({ groupCount: GROUPS, stateMachines: make }, async (cluster) => {
+      const write = (key: string): Promise<unknown> =>
+        cluster.complete(cluster.node(1).stateMachine(LISTS, { key }).propose(encode(key, 'id')));
+      for (const key of KEYS.slice(0, 2)) await write(key);
+      // The copy waits for its rate after the first key, and meanwhile most nodes get the new class.
+      cluster
+        .node(3)
+        .moveSlot(LISTS, 0, 1, { maxBytesPerSecond: 1 })
+        .catch(() => {});
+      await cluster.advance(500);
+      isDeployed = true;
+      for (const nodeId of [1, 2]) await cluster.restart(nodeId);
+      await cluster.advance(20_000);
+      const list = await cluster.complete(cluster.node(1).stateMachine(LISTS, { slot: 0 }).read(KEYS[1]));
+      expectEqual('the list of the second key', list, 'id,');
+    });
+  },
 };

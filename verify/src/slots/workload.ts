@@ -5,23 +5,31 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bounded, CallError, type Client, type Consistency } from '@gaios/client';
 import type { SmId, StateMachineHandle } from '@gaios/client';
-import type { SeededRandom } from '@gaios/testkit';
+import { SeededRandom } from '@gaios/testkit';
+import type { Node } from 'gaios';
+import { slotMovesOf } from 'gaios/internal';
 import { runWithOutsiders } from '../sim/run.ts';
-import { wholeHistory, type World } from '@gaios/testkit/internal';
-import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
+import { RollingRestarts, wholeHistory, type World } from '@gaios/testkit/internal';
+import type { Fault, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { drawBackupsScenario } from '../archive/backups-workload.ts';
 import { Host, hostFaults, openClientPorts } from '../harness/host.ts';
 import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
+import { callAt } from '../harness/operator.ts';
 import { withRarerCheckpoints } from '../harness/rarer-checkpoints.ts';
 import type { WorkloadReport } from '../harness/run.ts';
 import { SlotChecker } from './checker.ts';
-import { encode, GROUPS, KEYS, Lists, LISTS, slotOf, SqliteLists } from './lists.ts';
+import { encode, GROUPS, IndexedLists, KEYS, LATE_KEYS, Lists, LISTS, slotOf, SqliteLists } from './lists.ts';
 
 export type SlotsName = 'slots' | 'sqlite-slots';
 
 const ID: SmId<Lists> = LISTS;
 /** The share of the tasks that a node runs, in place of a client. */
 const OF_NODES = 0.3;
+/** The share of the runs in which one voter stalls, lags, crashes or is cut off, and of those with a crash that deploy a second version. */
+const SHARES = { eachFault: 0.4, secondVersion: 0.6 };
+/** The share of the tasks of nodes that move the empty slots, and the slots that they name. */
+const MOVES_EMPTY = 0.15;
+const ALL_SLOTS = [...new Set([...KEYS, ...LATE_KEYS].map(slotOf))];
 const LEVELS: readonly Consistency[] = ['linearizable', 'linearizable', 'local', bounded(200)];
 /** As in the workload `bytes`. No move explains any other error. */
 const OF_FAULTS = new Set(['TIMEOUT', 'NO_QUORUM', 'UNAVAILABLE', 'RESULT_LOST', 'SESSION_EXPIRED']);
@@ -30,10 +38,31 @@ const OF_A_NODE = new Set(['CLOSED', 'GROUP_STALLED', 'GROUP_STOPPED', 'UNKNOWN_
 /** As for backups, the clocks of most runs differ. One group begins without a slot. */
 export const drawSlotsScenario = (options: ScenarioOptions): Scenario => {
   const groups = Math.max(GROUPS + 1, options.groups ?? 0);
-  return withRarerCheckpoints(
+  const scenario = withRarerCheckpoints(
     drawBackupsScenario({ operationsPerSecond: 40, ...options, groups, slots: true }),
   );
+  const random = new SeededRandom(options.seed + 9).fork();
+  if (options.faults !== undefined) return scenario;
+  const kinds = [
+    { kind: 'throwingMachine', amount: 1 + random.below(20) },
+    { kind: 'laggingMachine', amount: random.between(50, 500) },
+    { kind: 'crash', amount: 1 + random.below(20) },
+    { kind: 'partition', amount: random.below(2) },
+  ] as const;
+  const more = kinds
+    .filter(() => random.chance(SHARES.eachFault))
+    .map((each): Fault => {
+      const [atMs, durationMs] = [random.between(0, scenario.simulatedMs), random.between(300, 3_000)];
+      return { ...each, atMs, durationMs, nodes: [1 + random.below(scenario.voters)] };
+    });
+  return { ...scenario, faults: [...scenario.faults, ...more] };
 };
+
+/** The class on SQLite has one version. So do runs without a crash, since a deployment restarts the nodes. */
+const hasSecondVersion = (name: SlotsName, { seed, faults }: Scenario): boolean =>
+  name === 'slots' &&
+  faults.some(({ kind }) => kind === 'crash') &&
+  new SeededRandom(seed + 10).fork().chance(SHARES.secondVersion);
 
 export const runSlots = async (
   name: SlotsName,
@@ -43,7 +72,7 @@ export const runSlots = async (
   const folder = mkdtempSync(join(tmpdir(), 'gaios-slots-'));
   const databases: SqliteLists[] = [];
   const stateMachine: RunOptions['stateMachine'] = (_groupIdx, nodeId, disk) => {
-    if (name === 'slots') return new Lists();
+    if (name === 'slots') return workload?.machineFor(nodeId) ?? new Lists();
     databases.push(new SqliteLists({ directory: join(folder, `${nodeId}-${disk}`) }));
     return databases.at(-1)!;
   };
@@ -56,7 +85,7 @@ export const runSlots = async (
     const report = await runWithOutsiders(
       scenario,
       { ...options, stateMachine, workload: checks },
-      (world) => (workload = new Workload(scenario, world)),
+      (world) => (workload = new Workload(scenario, world, hasSecondVersion(name, scenario))),
     );
     if ((report.backups ?? 0) > 1) workload.count('backup under faults');
     return workload.withCounts(report);
@@ -73,19 +102,39 @@ interface Task extends Pick<TaskParts, 'random' | 'count'> {
 type Handle = StateMachineHandle<string, string>;
 
 class Workload extends HostWorkload<Task> {
-  readonly phases = [this.enough, this.ending];
+  readonly phases = [
+    { name: 'the deployment ends', check: 'upgrade', lacks: () => this.#deploymentLacks() },
+    this.enough,
+    this.ending,
+  ];
   readonly checker = new SlotChecker(this.count);
   protected readonly hosts: readonly Host[];
   protected readonly faults = hostFaults;
   protected readonly atLeast = { acknowledged: 20, read: 5 };
+  readonly #restarts: RollingRestarts | undefined;
+  readonly #mayStall: boolean;
   #writes = 0;
 
-  constructor({ seed }: Scenario, world: World) {
+  constructor({ seed, faults }: Scenario, world: World, isDeployed: boolean) {
     super(seed, world);
+    const deployment = { seed, first: 0, last: 1, goesBack: false, world, attend: () => {} };
+    this.#restarts = isDeployed ? new RollingRestarts(deployment) : undefined;
+    if (isDeployed) this.count('second version');
+    this.#mayStall = faults.some(({ kind }) => kind === 'throwingMachine');
     // Nobody knows beforehand which group a value will reach. The checker of slots follows the values instead.
     world.watcher.operations.hasOtherProposers = true;
     this.hosts = [1, 2, 3].map((number) => new Host(`client ${number}`, world, this.random.fork()));
     openClientPorts(world, this.hosts, () => ({ expose: [ID] }));
+  }
+
+  /** The objects that only replay the logs belong to no node. They export under either version. */
+  machineFor(nodeId: number): Lists {
+    const node = this.world.nodes.find((each) => each.nodeId === nodeId);
+    return node !== undefined && this.#restarts?.stageOf(node) === 1 ? new IndexedLists() : new Lists();
+  }
+
+  #deploymentLacks(): string | undefined {
+    return this.#restarts?.isDone === false ? 'a node has the old code' : undefined;
   }
 
   check(): void {
@@ -94,9 +143,14 @@ class Workload extends HostWorkload<Task> {
 
   protected startAny(host: Host, groupIdx: number, parent: SeededRandom): void {
     const random = parent.fork();
-    const { node, process } = random.pick(this.world.nodes);
+    const at = random.pick(this.world.nodes);
+    const { node, process } = at;
     const burst = (task: Task): Promise<unknown> => this.#burst(task);
     if (node === undefined || !random.chance(OF_NODES)) return this.start(host, groupIdx, burst, random);
+    if (!this.isHealed && random.chance(MOVES_EMPTY)) {
+      callAt(this.world, at, (each) => this.#moveEmpty(each, random));
+      return this.start(host, groupIdx, (task) => this.#writeLate(task), random);
+    }
     const failed = (error: unknown): void => {
       const isExpected =
         error instanceof CallError &&
@@ -111,7 +165,22 @@ class Workload extends HostWorkload<Task> {
   }
 
   protected isExpected({ code }: CallError): boolean {
-    return OF_FAULTS.has(code);
+    return OF_FAULTS.has(code) || (this.#mayStall && code === 'GROUP_STALLED');
+  }
+
+  #moveEmpty(node: Node, random: SeededRandom): Promise<unknown> {
+    const groups = this.world.watcher.logs.length;
+    const from = random.below(groups);
+    const to = (from + 1 + random.below(groups - 1)) % groups;
+    return slotMovesOf(node).moveEmpty({ smId: LISTS, from, to, slots: ALL_SLOTS }, { timeoutMs: 3_000 });
+  }
+
+  /** The write may meet any step of the empty slots' move. */
+  async #writeLate(task: Task): Promise<void> {
+    const { caller, random } = task;
+    const key = random.pick(LATE_KEYS);
+    await new Promise<void>((resolve) => void this.world.clock.setTimer(random.between(0, 40), resolve));
+    await this.#write(task, caller.stateMachine(ID, { key }) as Handle, key);
   }
 
   #burst(task: Task): Promise<unknown> {

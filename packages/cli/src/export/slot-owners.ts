@@ -7,8 +7,8 @@ import { GaiosError } from '@gaios/sm-base';
 import { ranges } from '@gaios/sm-base/internal';
 import {
   conflictLines,
+  hasArrived,
   initialRow,
-  isReleased,
   slotConflicts,
   type SlotRow,
   type SlotTable,
@@ -68,8 +68,8 @@ export class SlotOwners {
   #isTakenOver({ groupIdx, smId, slot }: SlotAt): boolean {
     const rowIn = (of: number): SlotRow | undefined => this.#tables.get(of)?.get(smId)?.get(slot);
     const row = rowIn(groupIdx);
-    if (row?.state !== 'arriving' || row.isCopied !== true) return false;
-    return isReleased(rowIn(row.peer) ?? initialRow(row.peer, row.peer), groupIdx, row);
+    if (row?.state !== 'arriving') return false;
+    return hasArrived(rowIn(row.peer) ?? initialRow(row.peer, row.peer), groupIdx, row);
   }
 
   async #tableOf(groupIdx: number, slot: number): Promise<void> {

@@ -34,6 +34,13 @@ export const isReleased = (source: SlotRow, groupIdx: number, { epoch }: SlotRow
   source.epoch === epoch + 1 &&
   source.peer === groupIdx;
 
+/**
+ * Whether this `arriving` row has the very copy for which the source has released the slot. A repair can take the destination
+ * back to an early copy that a value has outdated.
+ */
+export const hasArrived = (source: SlotRow, groupIdx: number, row: SlotRow): boolean =>
+  row.isCopied === true && isReleased(source, groupIdx, row) && source.isEarly === row.isEarly;
+
 /** The groups that own a slot or are about to, the latest first, and whether a new caller finds the only one. */
 export const ownersOf = (
   rows: SlotRows,
@@ -44,7 +51,7 @@ export const ownersOf = (
     rows.get(groupIdx)?.get(slot) ?? initialRow(groupIdx, firstGroup);
   const owns = (groupIdx: number): boolean => {
     const row = rowIn(groupIdx);
-    if (row.state === 'arriving') return row.isCopied === true && isReleased(rowIn(row.peer), groupIdx, row);
+    if (row.state === 'arriving') return hasArrived(rowIn(row.peer), groupIdx, row);
     return row.state === 'owned' || row.state === 'leaving';
   };
   const owners = [...new Set([firstGroup, ...rows.keys()])]

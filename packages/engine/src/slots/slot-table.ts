@@ -32,6 +32,25 @@ export interface SlotRow {
   /** For `arriving`: the cursor of the last page, and whether that was the last of all. */
   readonly after?: string | undefined;
   readonly isCopied?: boolean | undefined;
+  /** For `owned`: the group that copies the slot while it still takes values, and whether it has taken one since. */
+  readonly copier?: number | undefined;
+  readonly isTouched?: boolean | undefined;
+  /** For `arriving`: the copy is made before any freeze. For a row that has released its slot: such a copy was enough. */
+  readonly isEarly?: boolean | undefined;
+  /** For `arriving`: the slot moves together with others, and only if it is empty. */
+  readonly ifEmpty?: boolean | undefined;
+  /** For `dropping`: a value has outdated the early copy, so the row becomes `arriving` again. */
+  readonly copiesAgain?: boolean | undefined;
+  /** The size of the pages that have arrived. */
+  readonly bytes?: number | undefined;
+  /** The limit of the copy's rate, and the wait that the copy still owes to this limit. */
+  readonly maxBytesPerSecond?: number | undefined;
+  readonly waitMs?: number | undefined;
+  /** The agreed times at which the move has begun, and at which the source has stopped taking values. */
+  readonly beganMs?: number | undefined;
+  readonly frozenMs?: number | undefined;
+  /** An operator has chosen this group for the slot, so a spread leaves it here. */
+  readonly isPinned?: boolean | undefined;
   /** For `owned`: why the last move was given up before its time was over. */
   readonly failure?: { readonly code: ErrorCode; readonly message: string } | undefined;
 }
@@ -43,6 +62,12 @@ export interface SlotStep {
   readonly row: SlotRow;
   /** The operation that the machine gets if the step takes effect. */
   readonly move?: 'import' | 'drop' | undefined;
+}
+
+/** Several steps without operations in one entry. Each takes effect by itself. It needs cluster version 3. */
+export interface SlotSteps {
+  readonly smId: number;
+  readonly rows: readonly (readonly [slot: number, row: SlotRow])[];
 }
 
 /** By smId and slot. It is replaced, and never changed. A slot without a row has never been here, or has never left. */
@@ -64,6 +89,19 @@ export const slotRefusal = (
   return serves && epoch === place.epoch ? undefined : 'slot-moved';
 };
 
+/** The table after a value for this slot. The first value since an early copy has begun changes the row, so that no release can follow. */
+export const afterValue = (table: SlotTable, smId: number, slot: number, nowMs: number): SlotTable => {
+  const row = table.get(smId)?.get(slot);
+  if (row?.copier === undefined || row.isTouched === true) return table;
+  return withRows(table, { smId, rows: [[slot, { ...row, isTouched: true }]] }, nowMs);
+};
+
+const withRows = (table: SlotTable, { smId, rows }: SlotSteps, nowMs: number): SlotTable => {
+  const all = new Map(table.get(smId));
+  for (const [slot, row] of rows) all.set(slot, { ...row, revision: row.revision + 1, atMs: nowMs });
+  return new Map(table).set(smId, all);
+};
+
 /** The table takes a missing row for epoch 0, so that epoch may be named only in the slot's first group. @throws GaiosError */
 export const checkPlace = (machine: StateMachine | undefined, groupIdx: number, place: SlotPlace): void => {
   const groups = machine === undefined ? 0 : keyGroupsOf(machine);
@@ -77,27 +115,33 @@ const encode = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.str
 const decode = (bytes: Uint8Array): unknown => parseJson(new TextDecoder().decode(bytes));
 
 /** A line of JSON, and then the page. */
-export const stepEntry = (step: SlotStep, page: Uint8Array = NO_BYTES): ProposalRequest => ({
+export const stepEntry = (step: SlotStep | SlotSteps, page: Uint8Array = NO_BYTES): ProposalRequest => ({
   smId: SLOTS_SM_ID,
   payload: Buffer.concat([encode(step), Uint8Array.of(10), page]),
 });
 
 export const pageOf = (payload: Uint8Array): Uint8Array => payload.subarray(payload.indexOf(10) + 1);
 
-/** Undefined if the step has no effect. */
+/** Undefined if the entry has no effect. `step` is absent for an entry with several rows. */
 export const takeStep = (
   table: SlotTable,
   payload: Uint8Array,
   nowMs: number,
   versionOf: (smId: number) => number,
-): { readonly table: SlotTable; readonly step: SlotStep } | undefined => {
+): { readonly table: SlotTable; readonly step?: SlotStep } | undefined => {
   try {
-    const step = decode(payload.subarray(0, payload.indexOf(10))) as SlotStep;
-    const { smId, slot, row } = step;
-    if (row.revision !== (table.get(smId)?.get(slot)?.revision ?? 0) || row.atMs > nowMs) return undefined;
+    const step = decode(payload.subarray(0, payload.indexOf(10))) as SlotStep | SlotSteps;
+    const { smId } = step;
+    const isVoid = (slot: number, row: SlotRow): boolean =>
+      row.revision !== (table.get(smId)?.get(slot)?.revision ?? 0) || row.atMs > nowMs;
+    if ('rows' in step) {
+      const rows = step.rows.filter(([slot, row]) => !isVoid(slot, row));
+      return rows.length === 0 ? undefined : { table: withRows(table, { smId, rows }, nowMs) };
+    }
+    const { slot, row } = step;
+    if (isVoid(slot, row)) return undefined;
     if (step.move === 'import' && row.version !== versionOf(smId)) return undefined;
-    const rows = new Map(table.get(smId)).set(slot, { ...row, revision: row.revision + 1, atMs: nowMs });
-    return { step, table: new Map(table).set(smId, rows) };
+    return { step, table: withRows(table, { smId, rows: [[slot, row]] }, nowMs) };
   } catch {
     return undefined;
   }

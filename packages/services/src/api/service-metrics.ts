@@ -26,6 +26,12 @@ export const machineMetricRows = {
     labels: ['sm_id', 'name'],
     buckets: [0.0001, 0.00025, 0.001, 0.0025, 0.01, 0.025, 0.1, 0.25, 1, 2.5, 10],
   },
+  gaios_slot_move_seconds: {
+    type: 'histogram',
+    help: 'Time that a move has taken, from its first step until a group that this node leads has owned the slot',
+    labels: ['sm_id'],
+    buckets: [0.05, 0.1, 0.25, 1, 2.5, 10, 60, 600],
+  },
   gaios_machine_failures_total: {
     type: 'counter',
     help: 'Handlers of a typed machine that have failed on this node, and were undone',

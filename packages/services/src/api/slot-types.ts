@@ -5,6 +5,8 @@ import type { CallOptions, SlotConflict } from '@gaios/engine/internal';
 export interface MoveOptions extends CallOptions {
   /** How long the writes to a slot may wait for its copy, ms. After that, the slot stays where it was. Default 5000. */
   readonly pauseMs?: number | undefined;
+  /** Limits the copying. While writes wait for a copy, it runs at full speed, and the call waits afterwards. Default: no limit. */
+  readonly maxBytesPerSecond?: number | undefined;
 }
 
 export interface SlotMove {

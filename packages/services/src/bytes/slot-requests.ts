@@ -1,14 +1,23 @@
 /** Answers what callers and drivers ask a group about the slots of one of its machines. */
 
+import { votersOf } from '@gaios/core';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { commandReply, invalid } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, type SlotPage, type StateMachine } from '@gaios/sm-base';
-import { SLOTS_SM_ID } from '@gaios/sm-base/internal';
+import { SLOTS_SM_ID, versionOf } from '@gaios/sm-base/internal';
 import { checkPlace, initialRow, keyGroupsOf, reasonOf, stepEntry, timeLeft } from '@gaios/engine/internal';
-import type { ServedGroup, SlotRow } from '@gaios/engine/internal';
+import type { Agreement, ServedGroup, SlotRow, SlotSteps } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
 import type { NodeAnswer, NodeRequest } from '../machines/requests.ts';
 import type { Router } from '../machines/router.ts';
+import { digestsOf } from './page-digests.ts';
+
+/** A page of up to this size is sent even if its digests would do, which saves the driver a second request. */
+const SMALL_PAGE_BYTES = 4_096;
+/** How many slots are exported at a time to find the empty ones. Any of them may return a whole page. */
+const EXPORTS_AT_ONCE = 16;
+
+type Reading = AttemptOptions & { readonly exports?: number; readonly consistency?: 'local' };
 
 export const needsSlots = (smId: number): GaiosError =>
   invalid(
@@ -51,15 +60,54 @@ export class SlotRequests {
       version: executor.declarationOf(smId).version,
       nodeId: this.#context.nodeId,
       operations: executor.operationCountOf(smId),
+      classVersion: versionOf(this.#machine),
+      clusterVersion: this.#group.clusterVersion,
+      voters: votersOf(this.#group.view.configuration),
     };
   }
 
   async page(
-    { slot, cursor }: NodeRequest<'slotPage'>,
+    { slot, cursor, mayDigest }: NodeRequest<'slotPage'>,
     options: AttemptOptions,
   ): Promise<NodeAnswer<'slotPage'>> {
+    const left = timeLeft(this.#context.clock, options);
+    await this.#requireVersion(left());
+    const page = await this.#export(slot, cursor, left());
+    const { version } = this.#group.executor.declarationOf(this.#machine.smId);
+    const { revision } = this.#rowOf(slot);
+    if (page === undefined || mayDigest !== true || page.bytes.length <= SMALL_PAGE_BYTES)
+      return { page, version, revision };
+    return { page: undefined, digests: digestsOf(page), version, revision };
+  }
+
+  async empty({ slots }: NodeRequest<'slotsEmpty'>, options: AttemptOptions): Promise<number[]> {
+    const left = timeLeft(this.#context.clock, options);
+    for (const [slot] of slots) checkPlace(this.#machine, this.#group.groupIdx, { slot, epoch: 1 });
+    await this.#requireVersion(left());
+    await this.#read(left());
+    const ifEmpty = async ([slot, revision]: (typeof slots)[number]): Promise<number[]> => {
+      const page = await this.#export(slot, undefined, { ...left(), consistency: 'local' });
+      return page === undefined && this.#rowOf(slot).revision === revision ? [slot] : [];
+    };
+    const found: number[] = [];
+    for (let at = 0; at < slots.length; at += EXPORTS_AT_ONCE)
+      found.push(...(await Promise.all(slots.slice(at, at + EXPORTS_AT_ONCE).map(ifEmpty))).flat());
+    return found;
+  }
+
+  async agreement({ timeoutMs }: AttemptOptions): Promise<Agreement> {
+    const refusal = this.#group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    const found = await this.#group.agreement(this.#machine.smId, timeoutMs / 2);
+    if (found !== undefined) return found;
+    throw new GaiosError(
+      'UNAVAILABLE',
+      `the replicas of group ${this.#group.groupIdx} could not be compared`,
+    );
+  }
+
+  async #export(slot: number, cursor: string | undefined, options: Reading): Promise<SlotPage | undefined> {
     const [{ groupIdx, tuning }, { smId }] = [this.#group, this.#machine];
-    this.#checkCode();
     const { result } = await this.#read({ ...options, exports: slot }, smId, cursor).catch(
       (error: unknown) => {
         if (error instanceof GaiosError && error.facts['culprit'] !== groupIdx) throw error;
@@ -69,17 +117,29 @@ export class SlotRequests {
         });
       },
     );
-    const { version } = this.#group.executor.declarationOf(smId);
-    if (result === undefined) return { page: undefined, version };
+    if (result === undefined) return undefined;
     const { bytes, last } = (result ?? {}) as Partial<SlotPage>;
     if (!(bytes instanceof Uint8Array) || typeof last !== 'string')
       throw invalid('exportSlot must return { bytes, last } with a Uint8Array and a string, or undefined');
     if (last === cursor)
       throw invalid('exportSlot has returned the same `last` twice: a page must begin after `after`');
     const size = bytes.length + Buffer.byteLength(last);
-    if (size <= tuning.valueBytesMax) return { page: { bytes, last }, version };
+    if (size <= tuning.valueBytesMax) return { bytes, last };
     const detail = `exportSlot has returned ${size} bytes, but valueBytesMax is ${tuning.valueBytesMax}: return smaller pages`;
     throw new GaiosError('VALUE_TOO_LARGE', detail);
+  }
+
+  /** Fails unless the version of this node's class is in force. Its `exportSlot` may look for what only its migration records. */
+  async #requireVersion(options: AttemptOptions): Promise<void> {
+    const [{ groupIdx, executor }, { smId }, { nodeId }] = [this.#group, this.#machine, this.#context];
+    const own = versionOf(this.#machine);
+    this.#checkCode();
+    // This replica may only lag.
+    if (own > executor.declarationOf(smId).version) await this.#read(options);
+    const { version } = executor.declarationOf(smId);
+    if (own <= version) return;
+    const detail = `node ${nodeId} has version ${own} of machine ${smId}, but group ${groupIdx} still runs version ${version}: finish the deployment, and try again`;
+    throw new GaiosError('NOT_DEPLOYED', detail, { facts: { groupIdx, smId }, outcome: 'not-executed' });
   }
 
   /** Comes before a group's first move. A member whose class lacks `exportSlot` would stall at an import or a drop. */
@@ -103,28 +163,34 @@ export class SlotRequests {
     );
   }
 
-  /** Resolves when the row no longer has the step's revision, by this step or another. */
+  /** Resolves when no row has the revision of its step any more, by this entry or another. Only a single row can have `move`. */
   async step(
-    { slot, row, move, page = NO_BYTES }: NodeRequest<'slotStep'>,
+    { rows, move, page = NO_BYTES }: Pick<SlotSteps, 'rows'> & Pick<NodeRequest<'slotStep'>, 'move' | 'page'>,
     options: AttemptOptions,
   ): Promise<void> {
     const [group, { smId }] = [this.#group, this.#machine];
     const left = timeLeft(this.#context.clock, options);
     this.#checkCode();
-    checkPlace(this.#machine, group.groupIdx, { slot, epoch: 1 });
-    await group.requireClusterVersion(2, 'moving a slot', left());
+    for (const [slot] of rows) checkPlace(this.#machine, group.groupIdx, { slot, epoch: 1 });
+    const isNew = rows.length > 1 || rows.some(([, row]) => row.isEarly === true || row.copier !== undefined);
+    await group.requireClusterVersion(isNew ? 3 : 2, 'moving a slot', left());
     // All other steps end a move, and most of them free space.
-    const needsRoom = row.state === 'arriving' && row.isCopied !== true;
-    const refusal = group.refusal(true) ?? (needsRoom ? group.spaceRefusal(SLOTS_SM_ID, page) : undefined);
+    const addsData =
+      move === 'import' ||
+      rows.some(([slot, row]) => row.state === 'arriving' && this.#rowOf(slot).state === 'gone');
+    if (addsData) await this.#requireVersion(left());
+    const refusal = group.refusal(true) ?? (addsData ? group.spaceRefusal(SLOTS_SM_ID, page) : undefined);
     if (refusal !== undefined) throw refusal;
-    const firstGroup = slot % keyGroupsOf(this.#machine);
-    const entry = stepEntry({ smId, slot, row: { ...row, firstGroup }, move }, page);
+    const groups = keyGroupsOf(this.#machine);
+    const whole = rows.map(([slot, row]) => [slot, { ...row, firstGroup: slot % groups }] as const);
+    const [only] = whole.length === 1 ? whole : [];
+    const entry = stepEntry(only ? { smId, slot: only[0], row: only[1], move } : { smId, rows: whole }, page);
     const { instanceId } = await group.proposals.propose(entry, { ...left(), waitForRoom: true }, true);
     // The table changes at the end of the instance.
     if (group.executor.executedUpTo < instanceId) await this.#read(left());
-    if (this.#rowOf(slot).revision !== row.revision) return;
+    if (rows.every(([slot, row]) => this.#rowOf(slot).revision !== row.revision)) return;
     const { version } = group.executor.declarationOf(smId);
-    if (move === 'import' && row.version !== version)
+    if (move === 'import' && only?.[1].version !== version)
       throw new GaiosError(
         'NOT_DEPLOYED',
         `group ${group.groupIdx} has changed to version ${version} during the copy`,
@@ -142,13 +208,13 @@ export class SlotRequests {
   }
 
   async #read(
-    { timeoutMs, signal, exports }: AttemptOptions & { readonly exports?: number },
+    { timeoutMs, signal, exports, consistency }: Reading,
     smId?: number,
     query?: unknown,
   ): ReturnType<ServedGroup['read']> {
     const refusal = this.#group.refusal(false);
     if (refusal !== undefined) throw refusal;
-    const options = { timeoutMs, signal, exports };
+    const options = { timeoutMs, signal, exports, consistency };
     return this.#group.read(options, smId, query);
   }
 

@@ -14,10 +14,9 @@ import {
 import type { MachinesStatus } from '../api/service-types.ts';
 import type { SlotMove, SpreadOptions } from '../api/slot-types.ts';
 import type { MachinesContext } from '../machines/context.ts';
-import type { NodeService } from '../machines/requests.ts';
 import { SlotDisputes } from './slot-disputes.ts';
 import { SlotDriver } from './slot-driver.ts';
-import { SlotGroups } from './slot-groups.ts';
+import type { SlotGroups } from './slot-groups.ts';
 import { checkInteger, PAUSE_MS, persist, SlotMoves } from './slot-moves.ts';
 import { planSpread } from './slot-spread.ts';
 import { SlotSurvey } from './slot-survey.ts';
@@ -32,8 +31,7 @@ export class Slots {
   readonly #staticGroups: ReadonlyMap<number, number>;
   readonly #driver: SlotDriver;
 
-  constructor(context: MachinesContext, router: NodeService, staticGroups: ReadonlyMap<number, number>) {
-    const groups = new SlotGroups(router);
+  constructor(context: MachinesContext, groups: SlotGroups, staticGroups: ReadonlyMap<number, number>) {
     this.#context = context;
     this.#staticGroups = staticGroups;
     this.#driver = new SlotDriver(context, groups);
@@ -123,7 +121,8 @@ export class Slots {
     const work = async (): Promise<void> => {
       for (let move = plan[next++]; move !== undefined && errors.length === 0; move = plan[next++]) {
         const to = { groupIdx: move.to, smId, slot: move.slot };
-        const attempt = (): Promise<void> => this.moves.move(to, options, pauseMs);
+        const attempt = (): Promise<unknown> =>
+          this.moves.move(to, options, { pauseMs, renewsTimeout: true });
         // An election may have used up the pause. A slot that is too large fails twice.
         await attempt().catch((error: GaiosError) =>
           error.code === 'NOT_EXECUTED' ? attempt() : Promise.reject(error),

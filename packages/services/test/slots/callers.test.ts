@@ -5,6 +5,7 @@ import { decodeValue } from '@gaios/codec';
 import { keysIn, Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
+import { slotMovesOf } from '../../../node/src/internal.ts';
 import { ByteMachine } from '../../src/bytes/byte-machine.ts';
 import { Backend } from '../../src/clients/backend.ts';
 import { KEY, KEYS, ShardsCluster } from './shards-cluster.ts';
@@ -64,7 +65,7 @@ test('a write that waits for a copy ends at its signal or its time, and a read d
   shards = await ShardsCluster.start();
   const { clock } = shards.cluster;
   const moved = shards.move(2);
-  await shards.untilCopying(2);
+  await shards.untilFrozen(2);
   const controller = new AbortController();
   const aborted = shards.handle(KEY).propose(valueOf(KEY, 2), { signal: controller.signal });
   let abortedMs: number;
@@ -122,7 +123,7 @@ test('a client that asks for a slot learns no key', async () => {
   try {
     const client = await shards.cluster.connect();
     void shards.move(2);
-    await shards.untilCopying(2);
+    await shards.untilFrozen(2);
     await shards.complete(client.stateMachine(SHARDS, { key: KEY }).propose(valueOf(KEY, 2)));
   } finally {
     Backend.prototype.request = request;
@@ -130,13 +131,23 @@ test('a client that asks for a slot learns no key', async () => {
   expect(new Set(rows.flatMap((row) => Object.keys(row)))).toEqual(new Set(['state', 'epoch', 'peer']));
 });
 
-test('a slot moves while a node runs the last release', async () => {
+test('while a node runs the last release, a slot moves by its steps, and such a move ends after the upgrade', async () => {
   shards = new ShardsCluster();
   const cluster = (shards.cluster = new TestCluster({ groupCount: 2, stateMachines: () => [new Shards()] }));
-  speakAsLastRelease(cluster.network, (nodeId) => nodeId === 3);
+  let isOld = true;
+  speakAsLastRelease(cluster.network, (nodeId) => isOld && nodeId === 3);
   await cluster.startAll();
   await cluster.waitForLeaders();
-  expect(await shards.complete(shards.handle(KEY).propose(valueOf(KEY, 1)))).toBe(1);
-  await shards.complete(shards.move(1));
-  expect(await shards.complete(shards.handle(KEY).propose(valueOf(KEY, 1)))).toBe(2);
+  await shards.complete(Promise.all(KEYS.map((key) => shards.handle(key).propose(valueOf(key, 1)))));
+  const batch = { smId: SHARDS, from: 0, to: 1, slots: [2, 4] };
+  expect(await shards.complete(slotMovesOf(shards.node).moveEmpty(batch, { timeoutMs: 5_000 }))).toEqual([]);
+  cluster.network.setBehaviour({ delayMs: [30, 30] });
+  const moved = shards.move(1, { pauseMs: 60_000 });
+  await cluster.until('the freeze', () => shards.states.includes('leaving'));
+  isOld = false;
+  const groups = () => shards.node.status().groups;
+  await cluster.until('the upgrade', () => groups().every(({ clusterVersion }) => clusterVersion === 3));
+  expect(shards.states).toContain('leaving');
+  await shards.complete(moved);
+  expect(await shards.complete(shards.handle(KEY).propose(valueOf(KEY, 2)))).toBe(2);
 });

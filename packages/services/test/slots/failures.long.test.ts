@@ -58,7 +58,10 @@ test.each([
 
 test('a copy that takes longer than its pause is given up, and can be repeated with a longer one', async () => {
   shards = await ShardsCluster.start();
-  await expectStays(shards.move(2, { pauseMs: 20 }), 'NOT_EXECUTED', 'within 20 ms');
+  const moved = shards.move(2, { pauseMs: 20 });
+  await shards.untilFrozen(2);
+  await expectStays(moved, 'NOT_EXECUTED', 'within 20 ms');
+  await expect(moved).rejects.toMatchObject({ facts: { exceedsPause: true } });
   await shards.complete(shards.move(2));
   expect(await shards.settled()).toEqual({ 2: KEYS.length });
 });
@@ -88,17 +91,17 @@ test.each([
       isNew.add(`${groupIdx}/${nodeId}`);
       await cluster.restart(nodeId);
     };
-    for (const nodeId of [1, 2]) await upgrade(upgraded, nodeId);
-    await cluster.waitForLeaders();
-    // The copy must outlast the last restart.
-    cluster.network.setBehaviour({ delayMs: [60, 60] });
-    const moved = shards.move(2, { pauseMs: 60_000 });
-    moved.catch(() => {});
+    // The copy waits for its rate while the nodes restart. Their caller is among them, so a second call learns the end.
+    shards.move(2, { maxBytesPerSecond: 1 }).catch(() => {});
     await shards.untilCopying(2);
-    await upgrade(upgraded, 3);
-    await expectStays(moved, 'NOT_DEPLOYED', `group ${upgraded} has changed to version 2 during the copy`);
+    for (const nodeId of cluster.nodeIds) await upgrade(upgraded, nodeId);
+    await cluster.waitForLeaders();
+    await expectStays(
+      shards.move(2),
+      'NOT_DEPLOYED',
+      `group ${upgraded} has changed to version 2 during the copy`,
+    );
     expect([...imported]).toEqual([1]);
-    cluster.network.setBehaviour({ delayMs: [1, 1] });
     await expectStays(shards.move(2), 'NOT_DEPLOYED', 'finish the deployment');
     for (const nodeId of cluster.nodeIds) await upgrade(2 - upgraded, nodeId);
     await cluster.advance(10_000);
@@ -175,6 +178,7 @@ test('bad arguments move nothing', async () => {
   shards = await ShardsCluster.start();
   await expectStays(shards.move(2, {}, 512), 'INVALID_ARGUMENT', 'from 0 to 511');
   await expectStays(shards.move(2, { pauseMs: Number.NaN }), 'INVALID_ARGUMENT', 'pauseMs');
+  await expectStays(shards.move(2, { maxBytesPerSecond: 0 }), 'INVALID_ARGUMENT', 'maxBytesPerSecond');
   await expectStays(shards.move(1.5), 'INVALID_ARGUMENT', 'the group');
   await expectStays(shards.move(7), 'UNKNOWN_GROUP', '');
   await expectStays(shards.node.moveSlot(9, 0, 1), 'INVALID_ARGUMENT', '`static groups`');

@@ -68,6 +68,23 @@ export class ShardsCluster {
     return this.cluster.until('the copy', () => this.keysAt(groupIdx).length > 1);
   }
 
+  /** Writes to slot 0 during its early copy, and waits until it is frozen for the second. The write adds no number to its key. */
+  async untilFrozen(groupIdx: number): Promise<void> {
+    await this.untilCopying(groupIdx);
+    await this.complete(this.handle(KEY).propose(valueOf(KEY)));
+    await this.cluster.until('the freeze', () => this.states.includes('leaving'));
+  }
+
+  /** The states of all open rows, on any node. */
+  get states(): string[] {
+    const groups = this.cluster.nodes.flatMap((node) => node.status().groups);
+    return groups.flatMap(({ movingSlots = [] }) => movingSlots.map(({ state }) => state));
+  }
+
+  machineAt(groupIdx: number, nodeId: number): Shards {
+    return this.#machines.get(`${groupIdx}/${nodeId}`);
+  }
+
   /** Waits until no move is under way. Resolves with the groups that have keys of slot 0, and how many. */
   async settled(): Promise<Record<number, number>> {
     const groups = () => this.cluster.nodes.flatMap((node) => node.status().groups);

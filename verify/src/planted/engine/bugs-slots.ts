@@ -22,6 +22,8 @@ const crashing: BySlots = { by: 'slots', given: { ...busy, faults: { kinds: ['cr
 
 const table = engine('slots/slot-table');
 const driver = services('bytes/slot-driver');
+const steps = services('bytes/slot-steps');
+const pages = services('bytes/slot-pages');
 const disputes = services('bytes/slot-disputes');
 
 export const slotBugs = {
@@ -61,30 +63,65 @@ export const slotBugs = {
     },
   ),
   'release-before-copied': bug('slots', 'the source releases a slot after its first page', calm, {
-    file: driver,
-    find: '{ ...own, after: page.last }',
-    replace: '{ ...own, after: page.last, isCopied: true }',
+    file: steps,
+    find: '{ after: page.last,',
+    replace: '{ isCopied: true, after: page.last,',
   }),
   'thaw-keeps-epoch': bug('slots', 'a slot that thaws stays in its epoch', probe('thawedSlot'), {
-    file: driver,
-    find: "{ state: 'owned', epoch: epoch + 1, peer: at.groupIdx,",
-    replace: "{ state: 'owned', epoch, peer: at.groupIdx,",
+    file: steps,
+    find: "state: 'owned', epoch: epoch + 1, peer: groupIdx,",
+    replace: "state: 'owned', epoch, peer: groupIdx,",
   }),
   'activate-without-release': bug(
     'slots',
     'a destination takes a slot that was not released to it',
     probe('thawedSlot'),
     {
-      file: driver,
-      find: "state: 'dropping', epoch, peer }",
-      replace: "state: 'owned', epoch: epoch + 1, peer: self }",
+      file: steps,
+      find: "if (source.epoch !== own.epoch) return 'discard';",
+      replace: "if (source.epoch !== own.epoch) return 'activate';",
     },
   ),
   'gone-before-dropped': bug('slots', 'a group keeps the keys of a slot that has left', calm, {
     file: driver,
-    find: "{ row: own, move: 'drop' }",
-    replace: "{ row: { ...own, state: 'gone' }, move: 'drop' }",
+    find: "{ row: dropping(row), move: 'drop' }",
+    replace: "{ row: dropped(row), move: 'drop' }",
   }),
+  'value-leaves-early-copy': bug(
+    'slots',
+    'a slot is released although a value has outdated its early copy',
+    calm,
+    {
+      file: table,
+      find: 'row?.copier === undefined || row.isTouched === true',
+      replace: 'row?.copier === undefined || row.isTouched !== true',
+    },
+  ),
+  'second-copy-on-top-of-first': bug('slots', 'the frozen copy is imported on top of the early one', calm, {
+    file: steps,
+    find: "...(hasBegun(move.own) && { state: 'dropping', copiesAgain: true }),",
+    replace: '',
+  }),
+  'slot-with-keys-moves-as-empty': bug('slots', 'a slot that has keys moves with the empty ones', calm, {
+    file: services('bytes/slot-requests'),
+    find: 'return page === undefined && this.#rowOf(slot).revision === revision',
+    replace: 'return page !== null && this.#rowOf(slot).revision === revision',
+  }),
+  'page-of-one-replica': bug('slots', 'a move copies the first replica that answers', probe('wrongReplica'), {
+    file: pages,
+    find: "const equal = alikeIn(poll, 'exact');",
+    replace: 'const equal = [...poll.answers];',
+  }),
+  'export-before-its-version': bug(
+    'slots',
+    'a class exports a slot although its version is not in force',
+    probe('versionNotInForce'),
+    {
+      file: services('bytes/slot-requests'),
+      find: 'if (own <= version) return;',
+      replace: 'if (version > 0) return;',
+    },
+  ),
   'repaired-group-serves-at-once': bug(
     'slots',
     'a repaired group serves its slots before it has compared them with the other groups',
