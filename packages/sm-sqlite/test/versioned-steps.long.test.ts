@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
+import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Bench } from './support/numbers.ts';
 import { DOUBLE, pricesWith } from '@gaios/test-harness/prices';
@@ -261,4 +262,19 @@ test('a plain unique index behind a version runs at its entry, once all members 
   await add(1);
   await deploy(3, Unique, { isEmpty: true });
   expect([await sums(), errors]).toEqual([[21, 21, 21], []]);
+});
+
+test('a node tells the machine the cluster version of a checkpoint, which decides how its steps read integers', async () => {
+  const versions = new Set();
+  class Loading extends First {
+    loadCheckpointState(...given: Parameters<InstanceType<typeof First>['loadCheckpointState']>) {
+      versions.add(given[5]);
+      return super.loadCheckpointState(...given);
+    }
+  }
+  await start();
+  await add(10);
+  await checkpointAll();
+  await deploy(3, Loading, { isEmpty: true });
+  expect([await read(3), ...versions]).toEqual([10, CLUSTER_VERSION]);
 });

@@ -155,10 +155,10 @@ export class RealFiles {
         if (copies.size > COPIES_KEPT) copies.delete([...copies.keys()][0]);
         return { ...state, directory: await this.toVolume(files, groupIdx, machine.smId, contents) };
       },
-      loadCheckpointState: async (groupIdx, directory, paths, instanceId) => {
+      loadCheckpointState: async (groupIdx, directory, paths, instanceId, _slices, clusterVersion) => {
         const folder = await this.fromVolume(files, directory, paths);
         return call('loadCheckpointState', () =>
-          own.loadCheckpointState(groupIdx, folder, paths, instanceId),
+          own.loadCheckpointState(groupIdx, folder, paths, instanceId, undefined, clusterVersion),
         );
       },
     });
