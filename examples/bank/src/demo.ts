@@ -47,7 +47,7 @@ type Answer = [status: number, type?: string, body?: string | Uint8Array | undef
 const asJson = (value: unknown): Answer => [200, 'application/json', JSON.stringify(value)];
 
 const answer = async (request: IncomingMessage): Promise<Answer> => {
-  switch (`${request.method} ${request.url}`) {
+  switch (`${request.method} ${request.url?.split('?')[0]}`) {
     case 'GET /':
       return [200, 'text/html', await readFile(new URL('../page.html', import.meta.url))];
     case 'GET /page.js':
@@ -75,7 +75,7 @@ const answer = async (request: IncomingMessage): Promise<Answer> => {
       return [isPaid ? 204 : 402];
     }
     default:
-      return [404];
+      return [404, 'text/plain', 'There is no such page. The bank is at /.'];
   }
 };
 

@@ -30,8 +30,8 @@ export class Statement extends StrictSqliteMachine<{ caller: Caller }> {
   /** The caller's newest lines. The page watches this view. */
   newest = this.view(
     ({ caller }) =>
-      this.database.all<Pick<Line, 'text' | 'cents' | 'balance'> & { dateMs: number }>(
-        'SELECT dateMs, text, cents, balance FROM lines WHERE account = ? ORDER BY id DESC LIMIT 50',
+      this.database.all<Pick<Line, 'text' | 'cents' | 'balance'> & { id: number; dateMs: number }>(
+        'SELECT id, dateMs, text, cents, balance FROM lines WHERE account = ? ORDER BY id DESC LIMIT 50',
         caller.subject,
       ),
     { key: ({ caller }) => caller.subject },

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect } from '@jest/globals';
 import { until } from '@gaios/test-harness/sockets';
 import { groupOfKey } from 'gaios';
+import { lowContrasts } from '../../../test/support/contrast.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { freeDevPort } from '../../../test/support/ports.ts';
 import { unreliableService } from '../../../test/support/unreliable-service.ts';
@@ -44,7 +45,7 @@ needs('chromium')(
   async () => {
     await start(['--data-dir', 'data']);
     await withUsers(output, async (signIn) => {
-      const ann = await signIn(url, 'ann');
+      const ann = await signIn(`${url}/?from=mail`, 'ann');
       const bob = await signIn(`http://localhost:${port}`, '<b>bob</b>');
       await ann.topUp('50', DOUBLE);
       await ann.has('€50.00');
@@ -55,8 +56,17 @@ needs('chromium')(
       await bob.has('€10.00');
       await ann.transfer('nobody', '5');
       await ann.sees('Returned: nobody has no account');
-      await bob.transfer('ann', '10.01');
+      await ann.sees('Transfer of €5.00 to nobody: returned.');
+      expect(await ann.page.getByRole('log').innerText()).not.toContain('sent');
+      await bob.transfer('ann', '10,01');
       await bob.sees('Transfer of €10.01 to ann: refused. You do not have enough money.');
+      expect(await bob.typed()).toEqual(['ann', '10,01']);
+      expect(await lowContrasts(bob.page)).toEqual([]);
+      // The browser sends no form with an amount that is unclear or out of range.
+      for (const amount of ['1,500', '1.000,50', '1e2', '0', '10000.01']) {
+        await ann.transfer('<b>bob</b>', amount);
+        expect(await ann.typed()).toEqual(['<b>bob</b>', amount]);
+      }
 
       // Neither another group nor the second half of a transfer is open to a user.
       const signedIn = await fetch(`${url}/sign-in`, { method: 'POST', body: '{"name":"ann"}' });
@@ -126,13 +136,18 @@ needs('chromium', '/proc')(
         await ann.transfer('frozen', '1');
         await ann.transfer('bob', '45');
         await ann.transfer(' ', '2');
+        // The first transfer has run, and the others have not.
+        await ann.page.reload();
+        await ann.sees('Transfer of €10.00 to bob: waiting');
       } finally {
         process.kill(dev, 'SIGCONT');
       }
       await ann.sees('Transfer of €10.00 to bob: sent.');
       await ann.sees('Transfer of €1.00 to frozen: refused. The reason is FROZEN.');
       await ann.sees('Transfer of €45.00 to bob: refused. You do not have enough money.');
-      await ann.sees('Transfer of €2.00 to : failed');
+      await ann.sees('Transfer of €2.00 to : unclear');
+      await ann.transfer(' ', '3');
+      await ann.sees('Transfer of €3.00 to : failed');
       await ann.has('€40.00');
       await bob.has('€10.00');
       expect(await ann.page.getByRole('status').textContent()).toBe('');
@@ -141,6 +156,9 @@ needs('chromium', '/proc')(
       await bob.transfer('ann', '3');
       await ann.has('€43.00');
       expect(await total()).toEqual({ cents: 5_000 });
+
+      await ann.page.getByRole('button', { name: 'Sign out' }).click();
+      await ann.page.getByLabel('Your name').waitFor();
     });
   },
   300_000,

@@ -27,6 +27,8 @@ export const withUsers = async (output, use) => {
       sees: (text) => page.getByText(text).first().waitFor(),
       has: (balance) => page.locator('#balance').getByText(balance, { exact: true }).waitFor(),
       texts: () => page.locator('td:nth-child(2)').allTextContents(),
+      typed: () =>
+        Promise.all(['Receiver', 'Transfer in euros'].map((label) => page.getByLabel(label).inputValue())),
       topUp: async (euros, click?) => {
         await page.getByLabel('Top-up in euros').fill(euros);
         await page.getByRole('button', { name: 'Top up' }).click(click);

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { extname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from 'gaios';
 
 const [folder = 'data/jobs', port = '7400'] = process.argv.slice(2);
@@ -55,6 +56,6 @@ const keepRunning = (role: string, id: number): void => {
 
 for (const id of [1, 2, 3]) keepRunning('server', id);
 for (const id of [1, 2]) keepRunning('worker', id);
-console.log(
-  `Open http://127.0.0.1:${firstPort + 1}/#${token} and add jobs. Kill any process: it comes back in 3 s.`,
-);
+const url = `http://127.0.0.1:${firstPort + 1}/`;
+while (!(await fetch(url, { method: 'HEAD' }).catch(() => false))) await sleep(100);
+console.log(`Open ${url}#${token} and add jobs. Kill any process: it comes back in 3 s.`);

@@ -12,6 +12,8 @@ const QUEUE_SM_ID = 99_000_002;
 /** A call waits through an outage. If it gave up soon, the user could not know whether to add the jobs again. */
 const PATIENT = { timeoutMs: 30 * 60_000 };
 const RETRY_MS = 5_000;
+/** So many earlier calls keep their lines, so that the page accounts for all of several quick clicks. */
+const DONE_LINES_KEPT = 4;
 
 const element = (selector: string): HTMLElement => document.querySelector(selector) as HTMLElement;
 const make = (tag: string, textContent: string, className = ''): HTMLElement =>
@@ -47,7 +49,8 @@ const keepTrying = async <T>(part: string, work: (options: LiveOptions) => Promi
 
 /** Adds all of the jobs or none, and has a line of its own. The line of a failure stays until the user dismisses it. */
 const add = async (queue: Queue<string>, body: string, count: number): Promise<void> => {
-  for (const old of Array.from(document.querySelectorAll('#calls .done'))) old.remove();
+  for (const old of Array.from(document.querySelectorAll('#calls .done')).slice(0, -DONE_LINES_KEPT))
+    old.remove();
   const what = `${count} ${count === 1 ? 'job' : 'jobs'} "${body}"`;
   const line = element('#calls').appendChild(make('p', `${what}: waiting for the servers…`));
   try {
@@ -80,22 +83,37 @@ element('form').addEventListener('submit', (event) => {
     event.submitter?.matches('[name=many]') ? 10 : 1,
   );
 });
-for (const button of Array.from(document.querySelectorAll('button'))) button.disabled = false;
+for (const button of Array.from(document.querySelectorAll<HTMLButtonElement>('form button'))) {
+  button.disabled = false;
+  // A double click adds the jobs once.
+  button.addEventListener('click', (event) => event.detail > 1 && event.preventDefault());
+}
+
+/** The view `deadLetters` returns only the first ones. */
+const showMoreDead = (): void => {
+  const [shown, count] = [element('#deadLetters').childElementCount, Number(element('#dead').textContent)];
+  element('#moreDead').hidden = !(shown > 0 && count > shown);
+  element('#moreDead').textContent = `The list shows only the first ${shown} of ${count} dead letters.`;
+};
 
 void keepTrying('counts', async (options) => {
-  for await (const { cursor: _, ...counts } of machine.live('counts', { queue: 'jobs' }, options))
+  for await (const { cursor: _, ...counts } of machine.live('counts', { queue: 'jobs' }, options)) {
     for (const [name, count] of Object.entries(counts)) element(`#${name}`).textContent = `${count}`;
+    showMoreDead();
+  }
 });
 void keepTrying('ended', async (options) => {
   for await (const count of machine.live('endedCount', options)) element('#ended').textContent = `${count}`;
 });
 void keepTrying('dead letters', async (options) => {
-  for await (const jobs of machine.live('deadLetters', { queue: 'jobs' }, options))
+  for await (const jobs of machine.live('deadLetters', { queue: 'jobs' }, options)) {
     element('#deadLetters').replaceChildren(
       ...jobs.map(({ id, body, error = 'no worker has answered' }) =>
         make('li', `dead letter ${id}: "${String(body)}" (${error})`),
       ),
     );
+    showMoreDead();
+  }
 });
 void keepTrying('events', async () => {
   showProblem('events', undefined);

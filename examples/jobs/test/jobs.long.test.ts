@@ -10,6 +10,7 @@ import { Queue, Queues } from '@gaios/recipes/client';
 import { ServerProcess } from '@gaios/test-harness/server-process';
 import { until } from '@gaios/test-harness/sockets';
 import { launchBrowser } from '../../../test/support/browser.ts';
+import { lowContrasts } from '../../../test/support/contrast.ts';
 import { killsDuringCalls } from '../../../test/support/lost-answer.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { freePorts } from '../../../test/support/ports.ts';
@@ -18,6 +19,7 @@ import { unreliableService } from '../../../test/support/unreliable-service.ts';
 const source = fileURLToPath(new URL('../src/', import.meta.url));
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const WAIT_MS = 90_000;
+const DEAD = 104;
 
 let folder: string;
 let firstPort: number;
@@ -41,6 +43,8 @@ const runs = (pid: number) => {
 const serving = async () => {
   await main.prints('and add jobs');
   const [, url, token] = /Open (\S+#(\S+))/.exec(main.out);
+  // The address works as soon as it is printed, also with a query.
+  expect((await fetch(url.replace('#', '?from=mail#'))).status).toBe(200);
   return { url, client: await connect(`127.0.0.1:${firstPort + 1}/gaios`, { token, timeoutMs: WAIT_MS }) };
 };
 
@@ -91,7 +95,12 @@ needs('chromium', '/proc')(
     const sees = (text: string) => page.getByText(text).first().waitFor();
     const counts = (id: string, count: number) =>
       page.locator(id).getByText(`${count}`, { exact: true }).waitFor();
-    const addTen = () => page.getByRole('button', { name: 'Add ten' }).click();
+    const addTen = (click?) => page.getByRole('button', { name: 'Add ten' }).click(click);
+    const added = (count: number) =>
+      page
+        .locator('#calls .done')
+        .nth(count - 1)
+        .waitFor();
     try {
       const killDuring = await killsDuringCalls(page);
       await page.goto(url.replace('127.0.0.1', 'localhost'));
@@ -103,7 +112,7 @@ needs('chromium', '/proc')(
         await hasRun;
         kill(`server ${port - firstPort}`);
       });
-      await addTen();
+      await addTen({ clickCount: 2, delay: 60 });
       await page.getByLabel('Job').fill('typed meanwhile');
       const killed = (await killing) - firstPort;
       await sees('10 jobs "resize cat.png": added.');
@@ -129,7 +138,7 @@ needs('chromium', '/proc')(
       await sees('10 jobs "typed meanwhile": waiting');
       void main.signal('SIGCONT');
       await queue.add('fail', { attemptsMax: 1 });
-      await sees('10 jobs "typed meanwhile": added.');
+      await added(3);
       await counts('#ended', 30);
       await counts('#dead', 1);
       expect(await page.getByRole('status').textContent()).toBe('');
@@ -146,9 +155,26 @@ needs('chromium', '/proc')(
       await counts('#ended', 31);
       expect(await page.locator('.failed').count()).toBe(1);
 
+      await sees(': finished');
+      expect(await lowContrasts(page)).toEqual([]);
+
       await page.reload();
       await counts('#ended', 31);
       await sees(': "fail" (this job always fails)');
+
+      expect(await page.locator('#moreDead').isVisible()).toBe(false);
+
+      // The example's workers would take a minute for these jobs, so the test helps them.
+      await new Queues(client).setLimits({ queueJobsMax: 1_000 });
+      await queue.addAll(Array.from({ length: DEAD }, () => ({ body: 'fail', attemptsMax: 1 })));
+      const stop = new AbortController();
+      const failing = queue.work(() => Promise.reject(new Error('no')), {
+        concurrency: 20,
+        signal: stop.signal,
+      });
+      await sees(`The list shows only the first 100 of ${DEAD + 1} dead letters.`);
+      stop.abort();
+      await failing;
 
       await page.goto(url.replace(/#.*/, ''));
       await sees('Open the whole address');
