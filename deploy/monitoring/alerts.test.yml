@@ -313,6 +313,10 @@ tests:
         values: 0+1x90
       - series: gaios_proposals_total{instance="good",end="ABORTED"}
         values: 0+50x90
+      - series: gaios_proposals_total{instance="bad",end="SLOT_MOVED"}
+        values: 0+200x90
+      - series: gaios_proposals_total{instance="good",end="SLOT_MOVED"}
+        values: 0+200x90
     alert_rule_test:
       - { eval_time: 270s, alertname: GaiosProposalsFail, exp_alerts: [] }
       - eval_time: 30m

@@ -159,10 +159,11 @@ groups:
             Look at the round trips, the commits and the event loop of all nodes. If they cannot be made
             faster, raise `electionTimeoutMs`.
 
+      # After SLOT_MOVED, a handle repeats its proposal in the slot's new group. So that end counts on neither side.
       - alert: GaiosProposalsFail
         expr: >-
           sum without (end) (rate(gaios_proposals_total{end=~"TIMEOUT|NO_QUORUM|OVERLOADED"}[5m]))
-          / sum without (end) (rate(gaios_proposals_total[5m])) > 0.05
+          / sum without (end) (rate(gaios_proposals_total{end!="SLOT_MOVED"}[5m])) > 0.05
         for: 5m
         labels: { severity: critical }
         annotations:

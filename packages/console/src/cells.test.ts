@@ -21,6 +21,15 @@ test('each cell says what its colour means', () => {
   ]);
 });
 
+test('a stall on all voters, full disks and a new group have words of their own', () => {
+  const grid = { ranges: [[0, 3]], conditions: 'sfn', masters: [0, 2, 0], lags: [0, 0, 0] };
+  expect(cellsOf(grid).map(describe)).toEqual([
+    'Group 0: stalled on all voters',
+    'Group 1: master is node 2, disks full, commands refused',
+    'Group 2: being created',
+  ]);
+});
+
 test('keys stay within the grid, and N goes round the groups in trouble', () => {
   const keys = ['ArrowLeft', 'ArrowRight', 'ArrowUp', 'ArrowDown', 'End', 'Tab'];
   expect(keys.map((key) => moved(key, 0, cells, 3))).toEqual([0, 1, 0, 3, 4, undefined]);

@@ -17,6 +17,18 @@ export interface Layout {
   readonly height: number;
 }
 
+/** How the grid and its legend show each condition. A group that simply serves has the colour of its master. */
+export const LOOKS: Readonly<
+  Record<Exclude<Condition, '+'>, { readonly colour: string; readonly label: string }>
+> = {
+  '!': { colour: 'lag', label: 'a member is stalled' },
+  n: { colour: 'idle', label: 'being created' },
+  '-': { colour: 'idle', label: 'not running here' },
+  x: { colour: 'bad', label: 'not serving' },
+  s: { colour: 'bad', label: 'stalled on all voters' },
+  f: { colour: 'bad', label: 'disks full, commands refused' },
+};
+
 const PITCH_MAX = 52;
 const PITCH_MIN = 4;
 /** Cells shrink to stay within this height, until they are as small as they get. */
@@ -40,7 +52,8 @@ export const layoutOf = (count: number, width: number): Layout => {
   }
 };
 
-export const hasTrouble = ({ condition, lag }: Cell): boolean => condition !== '+' || lag > 0;
+export const hasTrouble = ({ condition, lag }: Cell): boolean =>
+  (condition !== '+' && condition !== 'n') || lag > 0;
 
 /** The position to which a key moves the cursor. Undefined: the key means nothing here. */
 export const moved = (
@@ -67,11 +80,12 @@ export const moved = (
 };
 
 export const describe = ({ groupIdx, condition, master, lag }: Cell): string => {
+  if (condition === 's' || condition === 'n') return `Group ${groupIdx}: ${LOOKS[condition].label}`;
   const facts = [
     master === 0 ? 'no master' : condition === 'x' ? 'no quorum' : `master is node ${master}`,
     condition === '-' && 'not running on this node',
-    condition === '!' && 'a member is stalled',
-    lag > 0 && condition !== '!' && `a member is ${counted(lag, 'instance')} behind`,
+    (condition === '!' || condition === 'f') && LOOKS[condition].label,
+    lag > 0 && `a member is ${counted(lag, 'instance')} behind`,
   ];
   return `Group ${groupIdx}: ${facts.filter(Boolean).join(', ')}`;
 };

@@ -7,7 +7,7 @@ import type { Client } from './client.ts';
 import { clockTime, duration, short } from './format.ts';
 import { usePoll, useTheme, useWidth, type Theme } from './hooks.ts';
 import { Swatch } from './parts.tsx';
-import { quantile, rate, readingOf, type Reading } from './samples.ts';
+import { callRate, endOf, quantile, rate, readingOf, type Reading } from './samples.ts';
 
 const SPAN_MIN_MS = 30_000;
 const SPAN_MAX_MS = 300_000;
@@ -30,8 +30,7 @@ interface ChartRow {
   readonly lines: readonly Line[];
 }
 
-const isOk = (series: string): boolean => series.includes('end="ok"');
-const hasFailed = (series: string): boolean => !isOk(series);
+const isOk = (series: string): boolean => endOf(series) === 'ok';
 
 const CHARTS: readonly ChartRow[] = [
   {
@@ -41,15 +40,8 @@ const CHARTS: readonly ChartRow[] = [
     lines: [
       { label: 'proposals', colour: 'node-0', of: (a, b) => rate(a, b, 'gaios_proposals_total', isOk) },
       { label: 'reads', colour: 'node-1', of: (a, b) => rate(a, b, 'gaios_reads_total', isOk) },
-      {
-        label: 'failed',
-        colour: 'bad',
-        hidesZero: true,
-        of: (a, b) => {
-          const proposals = rate(a, b, 'gaios_proposals_total', hasFailed);
-          return proposals === null ? null : proposals + (rate(a, b, 'gaios_reads_total', hasFailed) ?? 0);
-        },
-      },
+      { label: 'redirected', colour: 'idle', hidesZero: true, of: (a, b) => callRate(a, b, 'redirected') },
+      { label: 'failed', colour: 'bad', hidesZero: true, of: (a, b) => callRate(a, b, 'failed') },
     ],
   },
   {

@@ -23,9 +23,15 @@ export const GroupCard = ({ client, groupIdx, nodes, secret, setSecret }: Props)
   const card = useRef<HTMLElement>(null);
   // The card has its height only when it has its data.
   useEffect(() => {
-    // Whoever walks the grid with the keys must not lose sight of it.
-    if (location.hash !== '' && !document.activeElement?.matches('canvas:focus-visible'))
-      card.current?.scrollIntoView({ block: 'nearest' });
+    const show = (): void => {
+      // Whoever walks the grid with the keys must not lose sight of it.
+      if (location.hash !== '' && !document.activeElement?.matches('canvas:focus-visible'))
+        card.current?.scrollIntoView({ block: 'nearest' });
+    };
+    show();
+    // A link may lead to the group that is open already.
+    addEventListener('hashchange', show);
+    return () => removeEventListener('hashchange', show);
   }, [groupIdx, data?.groupIdx]);
   const group = error instanceof Refusal ? undefined : data;
   const title = `Group ${group?.groupIdx ?? groupIdx}`;
@@ -102,9 +108,10 @@ const Members = ({ group, nodes }: { group: GroupDetail; nodes: readonly NodeRow
   );
 };
 
-const stateOf = ({ state, stall, progress }: MemberRow): [tone: string, text: string] => {
+const stateOf = ({ state, stall, isDiskFull, progress }: MemberRow): [tone: string, text: string] => {
   if (stall !== undefined) return ['error', 'stalled'];
   if (state !== 'up') return [state === 'rebuilding' ? 'warn' : 'error', state];
+  if (isDiskFull === true) return ['error', 'disk full'];
   if (progress === undefined) return ['muted', 'up'];
   return progress.lag > 0 ? ['warn', `${whole(progress.lag)} behind`] : ['muted', 'keeps up'];
 };

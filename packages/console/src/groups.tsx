@@ -3,17 +3,17 @@
 import type { Grid, NodeRow } from 'gaios/console-data';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { cellsOf, describe, hasTrouble, layoutOf, moved, type Cell, type Layout } from './cells.ts';
+import { cellsOf, describe, hasTrouble, layoutOf, LOOKS, moved, type Cell, type Layout } from './cells.ts';
 import { whole } from './format.ts';
 import { useTheme, useWidth, type Theme } from './hooks.ts';
-import { colourOf, Swatch } from './parts.tsx';
+import { colourOf, openGroup, Swatch } from './parts.tsx';
 
 const KEYS = 'Arrow keys move, N finds the next group in trouble, Enter opens.';
 /** Smaller cells have no room for their index. */
 const LABEL_PITCH = 30;
 
-const open = (groupIdx: number | string | undefined): void => {
-  if (groupIdx !== undefined) location.hash = `group-${groupIdx}`;
+const open = (groupIdx: number | undefined): void => {
+  if (groupIdx !== undefined) openGroup(groupIdx);
 };
 
 const hasModifier = ({ altKey, ctrlKey, metaKey }: KeyboardEvent): boolean => altKey || ctrlKey || metaKey;
@@ -112,10 +112,12 @@ const Legend = ({ cells, nodes }: { cells: readonly Cell[]; nodes: readonly Node
       `node ${nodeId}`,
       masterOf,
     ]),
-    ['lag', 'a member lags', count(({ condition, lag }) => lag > 0 && condition !== '!')],
-    ['lag', 'a member is stalled', count(({ condition }) => condition === '!')],
-    ['idle', 'not running here', count(({ condition }) => condition === '-')],
-    ['bad', 'not serving', count(({ condition }) => condition === 'x')],
+    ['lag', 'a member lags', count(({ lag }) => lag > 0)],
+    ...Object.entries(LOOKS).map(([condition, { colour, label }]): [string, string, number] => [
+      colour,
+      label,
+      count((cell) => cell.condition === condition),
+    ]),
   ];
   return (
     <ul class="legend">
@@ -172,9 +174,11 @@ const draw = (canvas: HTMLCanvasElement, { cells, nodes, layout, width, theme, m
     const { groupIdx, condition, master, lag } = cell;
     context.globalAlpha = hasTrouble(cell) ? 1 : paleness;
     const corner = cornerOf(at);
-    fill({ '+': colourOf(nodes, master), x: 'bad', '-': 'idle', '!': 'lag' }[condition], corner);
-    // The bar grows with the digits of the lag. In a large cell it leaves the index readable.
-    if (lag > 0) fill('lag', corner, Math.min(1, 0.5 + Math.log10(lag) / 8) * (isLarge ? 0.35 : 1));
+    fill(condition === '+' ? colourOf(nodes, master) : LOOKS[condition].colour, corner);
+    // The bar grows with the digits of the lag. In a large cell it leaves the index readable. In a small one it
+    // would hide a graver condition.
+    if (lag > 0 && (isLarge || condition === '+' || condition === '-'))
+      fill('lag', corner, Math.min(1, 0.5 + Math.log10(lag) / 8) * (isLarge ? 0.35 : 1));
     if (!isLarge) continue;
     context.fillStyle = theme('on-node');
     context.fillText(String(groupIdx), corner[0] + side / 2, corner[1] + side / 2 + 1, side - 2);

@@ -1,9 +1,9 @@
 /** The card at the top: the health of the cluster, or why the page cannot tell. */
 
-import type { Overview } from 'gaios/console-data';
+import type { Overview, Spread } from 'gaios/console-data';
 import type { ComponentChildren, VNode } from 'preact';
 import { isWaiting, Refusal } from './client.ts';
-import { capital, clockTime } from './format.ts';
+import { capital, clockTime, counted, whole } from './format.ts';
 import { Command } from './command.tsx';
 import { GroupLink, Long, PasswordForm } from './parts.tsx';
 
@@ -34,11 +34,12 @@ const Banner = (props: {
   </section>
 );
 
-export const HealthCard = ({ health, autopilot, notices, backups }: Overview): VNode => (
+export const HealthCard = ({ health, moves, autopilot, notices, backups }: Overview): VNode => (
   <Banner state={health.level} sentence={health.sentence}>
-    {health.findings.map(({ text, groupIdx, remedy, steps }, at) => (
+    {health.findings.map(({ text, groupIdx, remedy, steps, note }, at) => (
       <div class="facts">
         {(at > 0 || !health.sentence.includes(text.slice(1))) && <Long text={`${capital(text)}.`} />}
+        {note !== undefined && <p>{note}</p>}
         {groupIdx !== undefined && (
           <p>
             See <GroupLink groupIdx={groupIdx} />.
@@ -48,6 +49,14 @@ export const HealthCard = ({ health, autopilot, notices, backups }: Overview): V
         {remedy && <Command {...remedy} />}
       </div>
     ))}
+    {moves.spreads.map((spread) => (
+      <SpreadProgress {...spread} />
+    ))}
+    {moves.slots.length > 0 && (
+      <p class="muted" aria-live="off">
+        {capital(moves.slots.join('; '))}.
+      </p>
+    )}
     {autopilot.map((line) => (
       <p class="muted">{capital(line)}</p>
     ))}
@@ -58,6 +67,17 @@ export const HealthCard = ({ health, autopilot, notices, backups }: Overview): V
     {backups?.log && <p class={backups.log.isOverdue ? 'warn' : 'muted'}>{backups.log.text}</p>}
   </Banner>
 );
+
+/** The figures change every second, so a screen reader does not announce them. */
+const SpreadProgress = ({ smId, groups, moved, total }: Spread): VNode => {
+  const name = `Spread of machine ${smId} over ${counted(groups, 'group')}`;
+  return (
+    <p class="spread" aria-live="off">
+      <progress aria-label={name} max={Math.max(1, total)} value={moved} />
+      {name}: {total === 0 ? 'no slot has moved yet' : `${whole(moved)} of ${counted(total, 'slot')} moved`}.
+    </p>
+  );
+};
 
 export const Gone = (props: {
   nodeId: number | undefined;

@@ -25,7 +25,7 @@ export const Nodes = (overview: Overview): VNode => {
           </tr>
         </thead>
         <tbody>
-          {nodes.map(({ nodeId, address, state, reason, isLearner, masterOf }) => (
+          {nodes.map(({ nodeId, address, state, reason, isLearner, isDiskFull, masterOf }) => (
             <tr key={nodeId}>
               <td>
                 <Swatch colour={colourOf(nodes, nodeId)} />
@@ -33,8 +33,10 @@ export const Nodes = (overview: Overview): VNode => {
               </td>
               <td class="wide">
                 {address}
-                <p class={state === 'up' ? 'small muted' : 'small error'}>
-                  {[state, isLearner && 'learner', nodeId === self && 'this node'].filter(Boolean).join(', ')}
+                <p class={state === 'up' && !isDiskFull ? 'small muted' : 'small error'}>
+                  {[state, isDiskFull && 'disk full', isLearner && 'learner', nodeId === self && 'this node']
+                    .filter(Boolean)
+                    .join(', ')}
                   {reason && `: ${reason}`}
                 </p>
               </td>

@@ -16,8 +16,20 @@ export const Swatch = ({ colour }: { colour: string }): VNode => (
   <span class="swatch" style={{ background: `var(--${colour})` }} />
 );
 
+/** Opens the card of a group, and brings it into view. The browser has no event for an address that stays the same. */
+export const openGroup = (groupIdx: number): void => {
+  const hash = `#group-${groupIdx}`;
+  if (location.hash === hash) dispatchEvent(new HashChangeEvent('hashchange'));
+  else location.hash = hash;
+};
+
 export const GroupLink = ({ groupIdx }: { groupIdx: number }): VNode => (
-  <a href={`#group-${groupIdx}`}>group {groupIdx}</a>
+  <a
+    href={`#group-${groupIdx}`}
+    onClick={({ currentTarget }) => currentTarget.hash === location.hash && openGroup(groupIdx)}
+  >
+    group {groupIdx}
+  </a>
 );
 
 /** A text that may be as long as an error's message. Only its beginning shows until it is opened. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { quantile, rate, readingOf } from './samples.ts';
+import { callRate, quantile, rate, readingOf } from './samples.ts';
 
 const calls = (atMs: number, ok: number, more = '') =>
   readingOf(`# HELP gaios_calls_total Calls\ngaios_calls_total{end="ok"} ${ok}\n${more}`, atMs);
@@ -29,4 +29,16 @@ test('a quantile is that of the observations between two readings', () => {
   expect(quantile(before, latencies(100, 110, 110), 'gaios_s', 0.5)).toBeCloseTo(0.055, 6);
   expect(quantile(before, latencies(100, 100, 110), 'gaios_s', 0.99)).toBe(0.1);
   expect(quantile(before, before, 'gaios_s', 0.5)).toBeNull();
+});
+
+test('a call whose slot has moved is redirected, and has not failed', () => {
+  const lines = [
+    'gaios_proposals_total{end="ok"} 50',
+    'gaios_proposals_total{end="SLOT_MOVED"} 4',
+    'gaios_proposals_total{end="SLOT_REQUIRED"} 2',
+    'gaios_reads_total{end="SLOT_MOVED"} 1',
+    'gaios_reads_total{end="TIMEOUT"} 3',
+  ];
+  const [first, second] = [readingOf('', 0), readingOf(lines.join('\n'), 1_000)];
+  expect([callRate(first, second, 'redirected'), callRate(first, second, 'failed')]).toEqual([7, 3]);
 });

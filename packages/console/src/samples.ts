@@ -32,6 +32,21 @@ export const rate = (
   return sum === undefined ? null : (sum * 1000) / (now.atMs - before.atMs);
 };
 
+type End = 'ok' | 'redirected' | 'failed';
+
+/** How the calls of a series have ended. If a slot has moved, a handle finds its new group and repeats the call there. */
+export const endOf = (series: string): End => {
+  if (series.includes('end="ok"')) return 'ok';
+  return /end="SLOT_(MOVED|REQUIRED)"/.test(series) ? 'redirected' : 'failed';
+};
+
+/** The proposals and reads per second that have ended in this way. */
+export const callRate = (before: Reading, now: Reading, end: End): number | null => {
+  const counts = (series: string): boolean => endOf(series) === end;
+  const proposals = rate(before, now, 'gaios_proposals_total', counts);
+  return proposals === null ? null : proposals + (rate(before, now, 'gaios_reads_total', counts) ?? 0);
+};
+
 /** Interpolated within its bucket. Null if nothing was observed. */
 export const quantile = (before: Reading, now: Reading, name: string, share: number): number | null => {
   const buckets = (gains(before, now, `${name}_bucket`) ?? []).map(([series, count]) => ({

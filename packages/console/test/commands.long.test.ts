@@ -157,6 +157,24 @@ needs('chromium')('a StateMachine throws on all nodes', async () => {
   expect(await expectAllRun(page, [DUMP])).toEqual([expect.stringContaining(String.raw`\x01\x02\x03`)]);
 });
 
+needs('chromium')('a group is stalled, and a node is down', async () => {
+  await start(picky, { groupCount: 2 });
+  const [gone, other] = followers();
+  await live.stop(gone);
+  await live.restart(other);
+  await live.node(other).readBarrier(1);
+  live
+    .node(other)
+    .propose(1, Uint8Array.of(1, 2, 3), 1)
+    .catch(() => {});
+  const page = await openConsole(live.adminOf(other));
+  await expectText(
+    page.getByRole('status'),
+    new RegExp(`stalled on all voters.*Node ${gone} is down.*Remove no node`),
+  );
+  await expectAllRun(page, [/^log dump --group 1/, TRANSFER, CHECKPOINT]);
+});
+
 needs('chromium')('a typed machine has given up a handler', async () => {
   await start({ stateMachines: () => [new Tree()] });
   const page = await openConsole(live.adminOf(1));

@@ -226,11 +226,16 @@ needs('chromium')(
       };
       node.propose(groupIdx, text('stalls'), COUNTER).catch(() => {});
     }
-    await expectText(card(page, 'Groups'), 'not serving: 2');
+    await expectText(card(page, 'Groups'), 'stalled on all voters: 2');
+    expect(await card(page, 'Groups').innerText()).not.toContain('lags');
     for (const name of ['Group 390', 'Group 5']) {
       await page.keyboard.press('n');
       await expectInView(name);
     }
+    // Group 5 is open already.
+    await page.getByRole('status').getByRole('link', { name: 'group 5' }).click();
+    await expectInView('Group 5');
+    await expectText(page.getByRole('status'), 'prints the error to the standard error');
     expect(await page.locator('.sentence').innerText()).toBe('2 of 400 groups are stalled on node 1.');
     expect((await page.getByRole('status').boundingBox()).height).toBeLessThan(300);
     for (const machine of machines) machine.broken = () => false;

@@ -17,5 +17,6 @@ export type {
   ReleaseSummary,
   Remedy,
   SomeGroups,
+  Spread,
   Top,
 } from '@gaios/operations/internal';

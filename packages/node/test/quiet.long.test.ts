@@ -28,7 +28,7 @@ const consoleOf = (node) => {
     node.status();
     const [assembly] = status.mock.contexts;
     status.mockRestore();
-    consoles.set(node, new NodeConsole(assembly.runtime, () => assembly.status()));
+    consoles.set(node, new NodeConsole(assembly.runtime, () => assembly.status(), assembly.moveReports));
   }
   return consoles.get(node);
 };

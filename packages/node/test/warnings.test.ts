@@ -4,10 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { Node } from 'gaios';
+import { Node, StateMachine } from 'gaios';
 import { freePort } from '../../../test/support/ports.ts';
 import { warnOfNotices } from '../src/process-warnings.ts';
-import { closeAll, closesLater } from '@gaios/test-harness/alone';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
 
 afterEach(async () => {
   jest.useRealTimers();
@@ -60,6 +61,29 @@ test('two voters get a warning, which goes to the logger if there is one', async
   await start(2, { logger: { log: (level, message) => logged.push(`${level}: ${message}`) } });
   expect(emitted).toEqual([expect.stringMatching(/^GaiosWarning: this cluster has two voters/)]);
   expect(logged).toContainEqual(expect.stringMatching(/^warn: this cluster has two voters/));
+});
+
+class Thrower extends StateMachine {
+  smId = 1;
+  execute(value) {
+    throw new Error(`cannot parse ${Buffer.from(value)}`);
+  }
+}
+
+test.each([
+  ['is printed once, with its stack and escaped', undefined, 1],
+  ['goes only to the logger, if there is one', { log: () => {} }, 0],
+])('what execute throws %s', async (_, logger, count) => {
+  const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  const node = await runAlone({ groupCount: 2, logger, stateMachines: () => [new Thrower()] });
+  let attempts = 0;
+  node.on('stalled', () => attempts++);
+  for (const groupIdx of [0, 1]) node.propose(groupIdx, Buffer.from('ann\x1b[2J'), 1).catch(() => {});
+  await until('several attempts', () => attempts >= 5);
+  const detail = expect.stringMatching(/^ {2}Error: cannot parse ann\\\w+\[2J\n +at .*warnings\.test/);
+  const warning = [expect.stringMatching(/^group \d cannot execute/), { type: 'GaiosWarning', detail }];
+  expect(emitWarning.mock.calls.filter(([, options]) => options.detail)).toEqual(Array(count).fill(warning));
+  expect(JSON.stringify(node.status())).not.toContain('cannot parse');
 });
 
 test('a cluster that has lost two of three disks says so', async () => {

@@ -116,6 +116,8 @@ export class Telemetry {
   onLogged: ((name: string, event: object, isRoutine: boolean) => void) | undefined;
   /** Takes the place of the logger in `warn`, if the node has none. */
   onWarning: ((message: string) => void) | undefined;
+  /** Takes the place of the logger for events, if the node has none. */
+  onWithoutLogger: ((name: string, event: object) => void) | undefined;
   readonly #emitter: Listeners;
   readonly #logger: Logger | undefined;
   readonly #metrics: Metrics | undefined;
@@ -153,6 +155,7 @@ export class Telemetry {
     const more = name === 'messageRejected' ? this.#rejectedOf(event as RejectedMessage, isRoutine) : {};
     if (level !== undefined && more !== undefined) {
       this.#logger?.log(isRoutine ? 'info' : level, message, { ...event, ...more });
+      if (this.#logger === undefined && !isRoutine) this.onWithoutLogger?.(name, event);
       this.onLogged?.(name, event, isRoutine);
     }
     if (counter !== undefined) this.#metrics?.count(counter);

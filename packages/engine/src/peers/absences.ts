@@ -16,8 +16,8 @@ export interface AbsencesHost {
   lacksQuorumWithout(nodeId: number): boolean;
 }
 
-/** `stopping` and `stopped`: the peer has announced its stop. It is `stopped` or `restarted` only for `GRACE_MS`. */
-export type Transition = 'stopping' | 'stopped' | 'restarted';
+/** `stopping` and `stopped`: the peer has announced its stop. It is `stopped` only for `GRACE_MS`. */
+export type Transition = 'stopping' | 'stopped';
 
 interface Entry {
   isUp: boolean;
@@ -25,7 +25,6 @@ interface Entry {
   sinceMs: number;
   /** The process that has announced its stop, until another process is up. */
   stopping?: Identity | undefined;
-  isRestarted?: boolean;
   /** How long the absence before this restart has lasted. */
   awayMs?: number;
   /** Why the peer is down, while no warning has said so. */
@@ -61,7 +60,7 @@ export class Absences {
       isUp: true,
       sinceMs: this.#node.clock.monotonicMs(),
       awayMs: stopping === undefined || isUp ? 0 : this.lastedMs(nodeId),
-      ...(isSameProcess ? { stopping } : { isRestarted: stopping !== undefined }),
+      ...(isSameProcess && { stopping }),
     });
   }
 
@@ -99,10 +98,9 @@ export class Absences {
   }
 
   transitionOf(nodeId: number): Transition | undefined {
-    const { isUp, stopping, isRestarted } = this.#entries.get(nodeId) ?? {};
+    const { isUp, stopping } = this.#entries.get(nodeId) ?? {};
     if (isUp && stopping) return 'stopping';
-    if (this.lastedMs(nodeId) >= GRACE_MS) return undefined;
-    if (isUp) return isRestarted ? 'restarted' : undefined;
+    if (isUp || this.lastedMs(nodeId) >= GRACE_MS) return undefined;
     return stopping && 'stopped';
   }
 

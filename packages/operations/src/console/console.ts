@@ -2,10 +2,10 @@
 
 import { quorumSystem, type Member } from '@gaios/core';
 import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
-import { GRACE_MS, type OperatedGroup, type OperatedRuntime } from '@gaios/engine/internal';
+import { GRACE_MS, waitUntil, type OperatedGroup, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { shortRanges } from '@gaios/sm-base/internal';
-import type { NodeStatus } from '../api/node-types.ts';
+import type { NodeEvents, NodeStatus } from '../api/node-types.ts';
 import type { JudgedGroup } from '../health/cluster.ts';
 import { runs } from '../health/group.ts';
 import { autopilotLines } from '../health/members.ts';
@@ -24,18 +24,22 @@ import { machineNameOf, newestEntries } from './entries.ts';
 import { RecentEvents } from './events.ts';
 import { healthOf, isOut, type GroupHealth } from './health.ts';
 import { machineRow, summarizeMachines, type SeenGroup } from './machines.ts';
+import type { MoveReports } from './move-reports.ts';
 import { linksOf, nodeStateOf, type Reaches } from './reach.ts';
 import { groupCommands } from './group-commands.ts';
 import { summarizeReleases } from './releases.ts';
+import { Returns } from './returns.ts';
 import { isRoutineStep } from './routine.ts';
 import { summarizeStateMachines } from './state-machines.ts';
-import { Survey } from './survey.ts';
+import { ROUND_GROUPS_MAX, Survey } from './survey.ts';
 
 /** An overview looks at every group. It lets the node work after this many, or heartbeats would be late. */
 const SLICE_GROUPS = 250;
 /** All pages share an overview for this many times as long as it took to make, within these bounds. */
 const SHARED = { factor: 20, minMs: 400, maxMs: 4_000 };
 const GIVEN_UP_MAX = 20;
+/** How long an overview waits for answers of peers on which its verdict depends. */
+const ANSWER_MS = 250;
 /** How many election timeouts a node that has come up has for connecting to all others, and a group for a change of master. */
 const SETTLE_TIMEOUTS = 3;
 
@@ -47,6 +51,10 @@ export class NodeConsole {
   readonly #nodeId: number;
   readonly #survey: Survey;
   readonly #events: RecentEvents;
+  readonly #returns: Returns;
+  readonly #moves: MoveReports;
+  /** When the directory listed each new group, until the group has been seen to run on all its members. */
+  readonly #createdMs = new Map<number, number>();
   /** The last change that `#isSettling` has seen in each group, and when it first saw it. */
   readonly #changes = new WeakMap<OperatedGroup, { readonly change: string; readonly atMs: number }>();
   /** When each group has last lost its leader. */
@@ -54,19 +62,23 @@ export class NodeConsole {
   #shared: Promise<Overview> | undefined;
   #sharedUntilMs = Infinity;
 
-  constructor(runtime: OperatedRuntime<MachineServices>, own: () => OwnStatus) {
+  constructor(runtime: OperatedRuntime<MachineServices>, own: () => OwnStatus, moves: MoveReports) {
     this.#runtime = runtime;
+    this.#moves = moves;
     this.#own = own;
     this.#nodeId = runtime.options.nodeId;
     this.#survey = new Survey(this.#nodeId, (groupIdx) => this.#arriving(runtime.groups.at(groupIdx)));
     this.#events = new RecentEvents(runtime.ports.clock, (groupIdx, smId) =>
       smId < RESERVED_SM_ID ? machineNameOf(runtime.groups.at(groupIdx)?.machines.get(smId)) : undefined,
     );
+    this.#returns = new Returns(this.#nodeId, () => runtime.ports.clock.monotonicMs());
+    this.#returns.connected(runtime.groups.all);
     runtime.telemetry.onLogged = (name, event, isRoutine) => {
       this.#events.add(name, event, isRoutine);
-      const { groupIdx = 0, leader } = event as { readonly groupIdx?: number; readonly leader?: number };
-      const group = name === 'leaderChange' && leader === 0 ? runtime.groups.at(groupIdx) : undefined;
-      if (group !== undefined) this.#leaderLostMs.set(group, runtime.ports.clock.monotonicMs());
+      if (name === 'leaderChange') this.#leaderChanged(event as NodeEvents['leaderChange'][0]);
+      else if (name === 'groupChange') this.#groupChanged(event as NodeEvents['groupChange'][0]);
+      else if (name === 'peerUp')
+        this.#returns.peerUp((event as NodeEvents['peerUp'][0]).peer.nodeId, runtime.groups.all);
     };
   }
 
@@ -76,10 +88,13 @@ export class NodeConsole {
     this.#survey.advance(groups.all, startMs);
     if (this.#shared !== undefined && startMs < this.#sharedUntilMs) return this.#shared;
     this.#sharedUntilMs = Infinity;
-    this.#shared = this.#overview().finally(() => {
-      const endMs = ports.clock.monotonicMs();
-      const { factor, minMs, maxMs } = SHARED;
-      this.#sharedUntilMs = endMs + Math.min(maxMs, Math.max(minMs, factor * (endMs - startMs)));
+    this.#shared = this.#hearPeers().then(() => {
+      const beginMs = ports.clock.monotonicMs();
+      return this.#overview().finally(() => {
+        const endMs = ports.clock.monotonicMs();
+        const { factor, minMs, maxMs } = SHARED;
+        this.#sharedUntilMs = endMs + Math.min(maxMs, Math.max(minMs, factor * (endMs - beginMs)));
+      });
     });
     return this.#shared;
   }
@@ -94,7 +109,8 @@ export class NodeConsole {
     const causes = this.#runtime.stalls.causes(group);
     const members = group.members.map((member) => {
       const stall = causes.find(({ nodeId }) => nodeId === member.nodeId)?.text;
-      return { ...this.#memberRow(group, member), stall: stall && printable(stall) };
+      const isDiskFull = this.#runtime.space.isFull(member.nodeId);
+      return { ...this.#memberRow(group, member), stall: stall && printable(stall), isDiskFull };
     });
     const stored = checkpoints?.notOfferedBy.length === 0 ? checkpoints.stored.toReversed() : undefined;
     return {
@@ -123,6 +139,34 @@ export class NodeConsole {
     return newestEntries(this.#runtime.calls.group(groupIdx), withValues);
   }
 
+  #leaderChanged({ groupIdx, leader }: NodeEvents['leaderChange'][0]): void {
+    const { groups, ports } = this.#runtime;
+    const group = leader === 0 ? groups.at(groupIdx) : undefined;
+    if (group !== undefined) this.#leaderLostMs.set(group, ports.clock.monotonicMs());
+  }
+
+  /** While group 0 replays its log, the directory lists old groups as if they were new. */
+  #groupChanged({ groupIdx, state, life, version }: NodeEvents['groupChange'][0]): void {
+    const { groups, ports } = this.#runtime;
+    if (state !== 'live') this.#createdMs.delete(groupIdx);
+    else if (life > 0 && version === 0 && groups.at(0)?.state.state === 'running')
+      this.#createdMs.set(groupIdx, ports.clock.monotonicMs());
+  }
+
+  /** Waits briefly for the peers' reports of moves, and for the answers of members that have come back. */
+  #hearPeers(): Promise<void> {
+    const { ports, liveness } = this.#runtime;
+    // With more groups, the survey takes several rounds, for which no overview should wait.
+    const groups = this.#runtime.groups.all.length <= ROUND_GROUPS_MAX ? this.#runtime.groups.all : [];
+    const awaitsReturn = (group: OperatedGroup): boolean =>
+      group.members.some(
+        ({ nodeId }) =>
+          (nodeId === this.#nodeId || liveness.isUp(nodeId)) && this.#returns.isUnheard(group, nodeId),
+      );
+    this.#moves.ask();
+    return waitUntil(ports.clock, () => !this.#moves.isAsking && !groups.some(awaitsReturn), ANSWER_MS);
+  }
+
   async #overview(): Promise<Overview> {
     const { options, ports } = this.#runtime;
     const { all } = this.#runtime.groups;
@@ -148,8 +192,10 @@ export class NodeConsole {
     const isAdded = (id: number): boolean =>
       absences.lastedMs(id) < GRACE_MS &&
       groups.at(0)?.members.some((each) => each.nodeId === id && isNew(each)) === true;
+    const { moves, slotProblems } = this.#moves.ofCluster();
     return {
       nodeId,
+      moves,
       clusterName: printable(options.clusterName),
       version,
       health: healthOf({
@@ -172,6 +218,9 @@ export class NodeConsole {
         stuck: stuckJoins.lines.map(printable),
         groups: [...here, ...this.#elsewhere(reaches)],
         isManaged: autopilot !== undefined,
+        moves,
+        slotProblems,
+        lacksLogger: !this.#runtime.telemetry.logs,
       }),
       autopilot: autopilotLines(autopilot ? { autopilot: autopilot.status, absentLearners } : {}).map(
         printable,
@@ -241,15 +290,17 @@ export class NodeConsole {
     );
   }
 
-  /** The members that have a reason to be behind: they have no vote yet, or are replaying after a restart. */
+  /** The members that have a reason to be behind: they have no vote yet, or have come back. */
   #arriving(group: OperatedGroup | undefined): number[] {
-    const { absences } = this.#runtime;
     if (group === undefined) return [];
     const { state, view, disk, executor, members } = group;
     const others = members.filter(
-      ({ nodeId, role }) => role === 'learner' || absences.transitionOf(nodeId) === 'restarted',
+      ({ nodeId, role }) => role === 'learner' || this.#returns.has(group, nodeId),
     );
-    const isRoutine = view.bound ? view.needsFrom === 0 && !executor.lacksLog : disk.isRoutine;
+    // A node that was away for long needs a checkpoint, which is no fault while the transfer makes progress.
+    const isRoutine = view.bound
+      ? (view.needsFrom === 0 && !executor.lacksLog) || this.#returns.has(group, this.#nodeId)
+      : disk.isRoutine;
     const own = state.state === 'joining' && isRoutine ? [this.#nodeId] : [];
     return [...others.flatMap(({ nodeId }) => (nodeId === this.#nodeId && !isRoutine ? [] : nodeId)), ...own];
   }
@@ -274,6 +325,7 @@ export class NodeConsole {
           isLearner: members.some((member) => member.nodeId === nodeId) && !voters.has(nodeId),
           state,
           reason: state === 'up' ? undefined : reason && printable(reason),
+          isDiskFull: state === 'up' && this.#runtime.space.isFull(nodeId),
           masterOf: groups.filter((group) => group.master === nodeId && !isOut(group)).length,
         };
       })
@@ -310,6 +362,19 @@ export class NodeConsole {
       some.length === rows.length || quorumSystem(group.view.configuration).isQuorum(new Set(some));
     const full = live.filter((nodeId) => this.#runtime.space.isFull(nodeId));
     const stall = this.#runtime.stalls.status(group);
+    if (stall === undefined && this.#isNew(group, rows)) {
+      const { groupIdx } = group;
+      return {
+        groupIdx,
+        state,
+        master,
+        hasQuorum: true,
+        isNew: true,
+        rebuilding: [],
+        silent: [],
+        behind: [],
+      };
+    }
     return {
       groupIdx: group.groupIdx,
       state,
@@ -332,6 +397,19 @@ export class NodeConsole {
     };
   }
 
+  /** The members of a new group start it one after the other, and then elect its first master. */
+  #isNew(group: OperatedGroup, rows: readonly MemberRow[]): boolean {
+    const createdMs = this.#createdMs.get(group.groupIdx);
+    if (createdMs === undefined) return false;
+    const hasStarted =
+      runs(group.state) && masterOf(group) !== 0 && rows.every(({ state }) => state === 'up');
+    if (hasStarted || this.#runtime.ports.clock.monotonicMs() >= createdMs + GRACE_MS) {
+      this.#createdMs.delete(group.groupIdx);
+      return false;
+    }
+    return !group.isStopped && rows.every(({ state }) => state !== 'down');
+  }
+
   /** A hand-over leaves a moment without a master, in which calls only wait. */
   #isChangingMaster(group: OperatedGroup, rows: readonly MemberRow[]): boolean {
     const { options, ports } = this.#runtime;
@@ -348,7 +426,9 @@ export class NodeConsole {
       if (arrivals?.get(nodeId)?.isStuck === true) return false;
       if (row?.state === 'rebuilding')
         return group.members.some((each) => each.nodeId === nodeId && isNew(each));
-      return Boolean(row?.progress?.lag) || (nodeId === this.#nodeId && group.state.state === 'joining');
+      const lags =
+        Boolean(row?.progress?.lag) || (nodeId === this.#nodeId && group.state.state === 'joining');
+      return (row?.state === 'up' && this.#returns.isCatchingUp(group, nodeId, lags)) || lags;
     });
   }
 
@@ -388,7 +468,10 @@ const masterOf = (group: OperatedGroup): number =>
   group.leadership.isKnown && !group.isStopped ? group.view.leader : 0;
 
 const conditionOf = (group: GroupHealth): Condition => {
+  if (group.isNew === true) return 'n';
+  if (group.hasQuorum && group.stall?.extent === 'all') return 's';
   if (isOut(group)) return 'x';
+  if (group.full !== undefined) return 'f';
   if (group.stall !== undefined) return '!';
   return runs(group) ? '+' : '-';
 };
@@ -404,7 +487,8 @@ const gridOf = (groups: readonly GroupHealth[]): Grid => {
     ranges,
     conditions: groups.map(conditionOf).join(''),
     masters: groups.map(({ master }) => master),
-    lags: groups.map(({ behind }) => Math.max(0, ...behind.map(({ lag }) => lag))),
+    // A stalled replica is behind as well, which is not worth saying.
+    lags: groups.map(({ behind, stall }) => (stall ? 0 : Math.max(0, ...behind.map(({ lag }) => lag)))),
   };
 };
 

@@ -128,8 +128,13 @@ test('a problem of `gaios status` that a change explains is no fault, but the cl
 });
 
 test('lists every finding, the gravest first', () => {
-  expect(health({ dead: [3], groups: [lagging(5), { master: 0 }] }).findings).toEqual([
-    { text: 'group 1 has no master', groupIdx: 1 },
+  expect(health({ dead: [3], groups: [lagging(5), { full: [2] }] }).findings).toEqual([
+    {
+      text: 'group 1 refuses commands, because the disk is full on node 2',
+      groupIdx: 1,
+      note: expect.stringContaining('Grow the volume'),
+      steps: expect.stringContaining('A disk fills up'),
+    },
     {
       text: 'node 3 is down',
       remedy: { purpose: 'If node 3 is gone for good', command: 'gaios member remove 3' },
@@ -140,6 +145,18 @@ test('lists every finding, the gravest first', () => {
 
 test('suggests no change of members where there is no quorum to make it', () => {
   expect(health({ dead: [2, 3], groups: [LOST] }).findings.filter(({ remedy }) => remedy)).toEqual([]);
+});
+
+test.each([
+  { stall: { nodeIds: [1, 2], extent: 'all' } },
+  { stall: { nodeIds: [2], extent: 'some' } },
+  { state: 'stopped' },
+  { master: 0 },
+])('suggests no removal that would end halfway: %j', (group) => {
+  const down = health({ dead: [3], groups: [{}, group] }).findings.find(
+    ({ text }) => text === 'node 3 is down',
+  );
+  expect(down).toEqual({ text: 'node 3 is down', note: expect.stringContaining('Remove no node') });
 });
 
 test('a fork comes first, and is told once, also if it has stopped the replica', () => {

@@ -7,11 +7,12 @@ import type { ForkStatus, GroupState, StallCause, StallStatus } from '@gaios/eng
 import { printable } from '@gaios/sm-base';
 import { nodesInWords } from '@gaios/services/internal';
 import { groupBy } from '@gaios/backups/util/internal';
-import { counted } from '@gaios/sm-base/internal';
+import { counted, groupsText } from '@gaios/sm-base/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { problemsBesideReplication, problemsOf, type JudgedNode } from '../health/cluster.ts';
 import { isStalledOn, isStoppedByFork, outageOf, stalledByError, type Outage } from '../health/group.ts';
-import type { Finding, Health, Link, NodeRow } from './data.ts';
+import { isStuckMove, MOVE_ADVICE, MOVE_STEPS, slotProblems, type SlotsOfGroup } from '../health/slots.ts';
+import type { Finding, Health, Link, Moves, NodeRow } from './data.ts';
 
 export interface GroupHealth {
   readonly groupIdx: number;
@@ -34,6 +35,8 @@ export interface GroupHealth {
   readonly isSettling?: boolean;
   /** All voters are up, and the last master has only just left. */
   readonly isChangingMaster?: boolean;
+  /** The group has just been created, all its voters are up, and they have not all started it yet. */
+  readonly isNew?: boolean;
   readonly forks?: readonly ForkStatus[];
   readonly stall?: StallStatus | undefined;
   readonly stallCauses?: readonly StallCause[];
@@ -55,12 +58,19 @@ export interface ClusterFacts {
   readonly added?: readonly number[];
   /** Says that this node makes no progress in joining a group. */
   readonly stuck?: readonly string[];
+  readonly moves?: Moves;
+  /** What the leaders of all groups say about their slots, wherever they run. */
+  readonly slotProblems?: readonly SlotsOfGroup[];
+  /** This node has no `logger`. */
+  readonly lacksLogger?: boolean;
 }
 
 /** The most characters of a finding in the sentence. */
 const HEADLINE_MAX = 140;
 /** Groups with further causes of the same kind share one finding. */
 const CAUSES_MAX = 5;
+
+const NO_LOGGER = 'A node that has no `logger` prints the error to the standard error of its process.';
 
 const WHY_UNINFORMED = {
   closing: (nodeId: number) => `node ${nodeId} is stopping`,
@@ -87,6 +97,7 @@ export const healthOf = (facts: ClusterFacts): Health => {
     ...nodeFaults(facts),
     ...memberFaults(facts),
     ...problemsBesideReplication([facts.status]).map((text) => ({ text: printable(text) })),
+    ...slotFaults(facts),
   ];
   const [first] = findings;
   if (first === undefined) {
@@ -110,15 +121,34 @@ const headlineOf = (text: string): string => {
   return first.length <= HEADLINE_MAX ? first : `${first.slice(0, HEADLINE_MAX)}…`;
 };
 
-/** The nodes that come or go in order. */
-const changesInBrief = ({ groups, stopped = [], added = [] }: ClusterFacts): string => {
+/** The nodes that come or go, the groups that are being created, and the slots that move. */
+const changesInBrief = ({ groups, stopped = [], added = [], moves }: ClusterFacts): string => {
+  const created = groups.flatMap(({ groupIdx, isNew }) => (isNew === true ? groupIdx : []));
+  const spreads = (moves?.spreads ?? []).map(
+    ({ smId, groups: count }) => `machine ${smId} is being spread over ${counted(count, 'group', digits)}`,
+  );
   const joining = [...new Set([...added, ...groups.flatMap(({ catchingUp = [] }) => catchingUp)])];
   const clauses = [
     ...(stopped.length === 0 ? [] : [`${nodesAre(stopped)} shut down`]),
     ...(joining.length === 0 ? [] : [`${nodesAre(joining.toSorted((a, b) => a - b))} catching up`]),
+    ...(spreads.length === 0 && moves !== undefined && moves.slots.length > 0
+      ? ['slots are moving']
+      : spreads),
+    ...(created.length === 0
+      ? []
+      : [`${groupsText(created)} ${created.length === 1 ? 'is' : 'are'} being created`]),
   ];
   return clauses.join(', ');
 };
+
+/** A conflict of slots has its advice in its own text. */
+const slotFaults = ({ slotProblems: all = [] }: ClusterFacts): Finding[] =>
+  all.slice(0, CAUSES_MAX).flatMap((group) =>
+    slotProblems([group]).map((problem) => {
+      const finding = { text: printable(problem), groupIdx: group.groupIdx };
+      return isStuckMove(group) ? { ...finding, note: `${MOVE_ADVICE}.`, steps: MOVE_STEPS } : finding;
+    }),
+  );
 
 /** A replica that is stopped, or elsewhere, knows nothing of a master. */
 const outageIn = (group: GroupHealth): Outage | undefined => {
@@ -126,6 +156,7 @@ const outageIn = (group: GroupHealth): Outage | undefined => {
   const isExcused =
     group.isSettling === true ||
     group.isChangingMaster === true ||
+    group.isNew === true ||
     ['elsewhere', 'stopped'].includes(group.state);
   return outage === 'leader' && isExcused ? undefined : outage;
 };
@@ -155,7 +186,13 @@ const withoutRoom = (facts: ClusterFacts): Finding[] => {
   const some = facts.groups.filter((group) => group.full !== undefined && !isOut(group));
   const where = nodesInWords([...new Set(some.flatMap(({ full = [] }) => full))].toSorted((a, b) => a - b));
   const verb = some.length === 1 ? 'refuses' : 'refuse';
-  return about(some, facts, (name) => `${name} ${verb} commands, because the disk is full on ${where}`);
+  const found = about(
+    some,
+    facts,
+    (name) => `${name} ${verb} commands, because the disk is full on ${where}`,
+  );
+  const note = 'Grow the volume, or free space outside the data folder. Commands then resume by themselves.';
+  return found.map((finding) => ({ ...finding, note, steps: 'docs/recovery.md, "A disk fills up"' }));
 };
 
 const whyNoQuorum = ({ nodeId, nodes, groups }: ClusterFacts): string => {
@@ -233,7 +270,11 @@ const stallsOf = (facts: ClusterFacts, extent: StallStatus['extent']): Finding[]
         if (isStoppedByFork(example, facts.nodeId))
           return about(some, facts, (name) => `${name} ${are}${why}`);
         const found = about(some, facts, (name) => `${name} ${are}${why}. ${example.stall?.advice}`);
-        return found.map((finding) => ({ ...finding, ...stepsOfStall(example.groupIdx, extent, cause) }));
+        const more = {
+          ...stepsOfStall(example.groupIdx, extent, cause),
+          ...(facts.lacksLogger === true && { note: NO_LOGGER }),
+        };
+        return found.map((finding) => ({ ...finding, ...more }));
       },
     ),
   );
@@ -260,7 +301,7 @@ const replicaFaults = (facts: ClusterFacts): Finding[] =>
   (['stopped', 'stalled', 'joining'] as const).flatMap((state) => {
     const isExplained = (group: GroupHealth): boolean =>
       (isOut(group) && group.hasQuorum) ||
-      (state === 'joining' && isCatchingUp(group, facts.nodeId)) ||
+      (state === 'joining' && (group.isNew === true || isCatchingUp(group, facts.nodeId))) ||
       isStalledOn(group, facts.nodeId) ||
       isStoppedByFork(group, facts.nodeId);
     return byCause(
@@ -297,6 +338,15 @@ const nodeFaults = ({
   if (down.length === 0 || groups.some(({ hasQuorum }) => !hasQuorum)) return cuts;
   const text = `${nodesAre(down)} down`;
   if (isManaged === true) return [{ text }, ...cuts];
+  // A removal changes one group after the other, so it would end halfway at a group that cannot execute the change.
+  if (groups.some((group) => isOut(group) || group.stall !== undefined || group.state === 'stopped'))
+    return [
+      {
+        text,
+        note: 'Start what is down, if you can. Remove no node while a group is stalled, stopped or without a master.',
+      },
+      ...cuts,
+    ];
   // A node must leave the groups that run elsewhere first, and `gaios status` knows how.
   const remedy = groups.some(({ state }) => state === 'elsewhere')
     ? { purpose: 'See the next step', command: 'gaios status', alsoAsks: 'every other node' }

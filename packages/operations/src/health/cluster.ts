@@ -10,6 +10,7 @@ import type { NodeStatus } from '../api/node-types.ts';
 import { archiveProblems, encryptionProblems } from './backups.ts';
 import { isStalledOn, isStoppedByFork, outageOf, runs, stalledByError, type Outage } from './group.ts';
 import { nextSteps } from './members.ts';
+import { slotProblems, stuckMoves } from './slots.ts';
 
 export interface ClusterHealth {
   /**
@@ -70,6 +71,7 @@ export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHe
       ...byNodes(answers, remarksOfNode).map(({ nodeIds, text }) => `${nodesText(nodeIds)}: ${text}`),
       ...faults.map(({ text }) => text),
       ...reloads(answers),
+      ...stuckMoves(answers.flatMap(({ groups }) => groups)),
     ],
     // A lost quorum has its own advice, and allows no change of members.
     nextSteps: lost.length === 0 ? nextSteps(answers) : [],
@@ -86,14 +88,14 @@ export const problemsOf = (nodes: readonly (JudgedNode | Error)[]): string[] => 
         `${nodesText(nodeIds)} ${nodeIds.length === 1 ? 'has' : 'have'} no link to ${text}`,
     ),
     ...problemsBesideReplication(answers),
+    ...slotProblems(answers.flatMap(({ groups }) => groups)),
   ];
 };
 
-/** The problems that no start, stop or change of members explains. */
+/** The problems of disks, messages and backups, which no start, stop or change of members explains. */
 export const problemsBesideReplication = (answers: readonly JudgedNode[]): string[] => [
   ...distinct(answers.flatMap(shortOfRoom)).map((nodeId) => `the disk of node ${nodeId} is nearly full`),
   ...stoppedMessages(answers),
-  ...slotProblems(answers),
   ...archiveProblems(answers),
   ...encryptionProblems(answers),
 ];
@@ -193,16 +195,6 @@ const lostQuorums = (answers: readonly JudgedNode[]): Fault[] => {
 };
 
 /** These messages wait until an operator decides about them. */
-/** Many slots may be stuck for one reason. */
-const slotProblems = (answers: readonly JudgedNode[]): string[] =>
-  answers
-    .flatMap(({ groups }) => groups)
-    .flatMap(({ groupIdx, slotProblems: [first, ...others] = [] }) =>
-      first === undefined
-        ? []
-        : `in group ${groupIdx}, ${first}${others.length > 0 ? ` (and ${others.length} more)` : ''}`,
-    );
-
 const stoppedMessages = (answers: readonly JudgedNode[]): string[] => {
   const some = answers.flatMap(({ groups }) =>
     groups.filter(({ machines = [] }) => machines.some((each) => each.stoppedChannels !== undefined)),

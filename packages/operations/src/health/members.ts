@@ -51,8 +51,12 @@ export const nextSteps = (answers: readonly NodeStatus[]): string[] => {
     ? `name all other nodes in --admin, and run \`gaios drain ${down.join(' ')}\`, then \`gaios member remove ${each}\``
     : `start a new one with the same id and address on an empty folder, but only if \`gaios disk check ${each}\` passes`;
   const [are, them] = down.length === 1 ? ['is', 'it'] : ['are', 'them'];
+  // A change of members goes through one group after the other, so it would end halfway at a stalled one.
+  const isStalled = groups.some(({ stall }) => stall !== undefined);
   return [
     `${nodesText(down)} ${are} down. Start ${them} again, or repair the network.`,
-    `If a node is gone for good, ${remedy}.`,
+    isStalled
+      ? 'End the stall before you remove or replace a node.'
+      : `If a node is gone for good, ${remedy}.`,
   ];
 };
