@@ -76,7 +76,6 @@ needs('chromium')('a spread shows its progress on another node, and is no fault'
     ]);
     await expectText(status, /changing: machine 1 is being spread over 3 groups.* \d+ of \d+ slots moved/);
     await page.getByRole('progressbar', { name: 'Spread of machine 1 over 3 groups' }).waitFor();
-    if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/spread.png` });
     expect(await spread).toMatchObject({ code: 0 });
   } finally {
     isWriting = false;
@@ -117,7 +116,6 @@ needs('chromium')('a cut link shows at its end and at the third node, until it i
     expect(await page.getByRole('status').innerText()).not.toContain('member remove');
   }
   await expectText(card(end, 'Nodes').getByRole('row'), /^1.*cut off/);
-  if (process.env.SHOTS) await end.screenshot({ path: `${process.env.SHOTS}/cut.png` });
 
   for (const proxy of proxies) proxy.heal();
   for (const page of [third, end]) await expectText(page.getByRole('status'), HEALTHY);
@@ -152,7 +150,6 @@ needs('chromium', 'root')('two volumes that another program has filled show in t
   const colour = `document.querySelector('.grid').getContext('2d').getImageData(10, 10, 1, 1).data.join()`;
   expect(await page.evaluate(colour)).toBe('207,34,46,255');
   await expect(live.node(1).propose(0, Uint8Array.of(1), 1)).rejects.toMatchObject({ code: 'NO_SPACE' });
-  if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/full.png`, fullPage: true });
 
   for (const id of [2, 3]) rmSync(join(diskOf(id), 'other'));
   await expectText(status, HEALTHY);

@@ -70,12 +70,13 @@ needs('chromium')(
     await expectText(page.getByRole('table', { name: 'Log' }), MARKUP);
 
     machine.broken = () => {
-      // The page shows the message of a disk's error, but of no other.
+      // The page shows only the code of what a machine throws.
       throw Object.assign(new Error(MARKUP), { code: 'SQLITE_IOERR' });
     };
     node.propose(7, text('stalls'), COUNTER).catch(() => {});
-    await expectText(page.getByRole('status'), /is stalled on node 1.*<img src=x/);
-    await expectText(card(page, 'Events'), MARKUP);
+    await expectText(page.getByRole('status'), /is stalled on node 1.*SQLITE_IOERR/);
+    await expectText(card(page, 'Events'), 'SQLITE_IOERR');
+    expect(await page.getByRole('status').innerText()).not.toContain('<img');
     expect(await page.locator('main img, header img[src=x], i').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     machine.broken = () => false;
