@@ -57,9 +57,9 @@ needs('chromium')('a spread shows its progress on another node, and is no fault'
   await expectText(status, HEALTHY);
   const shown = await record(page);
 
-  let isWriting = true;
+  const stop = new AbortController();
   const writeAll = async () => {
-    for (let at = 0; isWriting; at += 20, await sleep(20))
+    for (let at = 0; !stop.signal.aborted; at += 20, await sleep(20))
       await Promise.all(keys.slice(at % keys.length, (at % keys.length) + 20).map(write));
   };
   const writing = writeAll();
@@ -78,7 +78,7 @@ needs('chromium')('a spread shows its progress on another node, and is no fault'
     await page.getByRole('progressbar', { name: 'Spread of machine 1 over 3 groups' }).waitFor();
     expect(await spread).toMatchObject({ code: 0 });
   } finally {
-    isWriting = false;
+    stop.abort();
     await writing;
   }
   await expectText(status, HEALTHY);

@@ -66,7 +66,7 @@ test('two voters get a warning, which goes to the logger if there is one', async
 class Thrower extends StateMachine {
   smId = 1;
   execute(value) {
-    throw new Error(`cannot parse ${Buffer.from(value)}`);
+    throw new Error(`cannot parse ${Buffer.from(value).toString()}`);
   }
 }
 
@@ -82,7 +82,7 @@ test.each([
   await until('several attempts', () => attempts >= 5);
   const detail = expect.stringMatching(/^ {2}Error: cannot parse ann\\\w+\[2J\n +at .*warnings\.test/);
   const warning = [expect.stringMatching(/^group \d cannot execute/), { type: 'GaiosWarning', detail }];
-  expect(emitWarning.mock.calls.filter(([, options]) => options.detail)).toEqual(Array(count).fill(warning));
+  expect(emitWarning.mock.calls.filter(([, options]) => options.detail)).toEqual(count === 0 ? [] : [warning]);
   expect(JSON.stringify(node.status())).not.toContain('cannot parse');
 });
 
