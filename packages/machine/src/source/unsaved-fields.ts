@@ -31,6 +31,8 @@ interface Field {
   /** As a message names it. */
   readonly label: string;
   readonly contents: Contents;
+  /** It holds a plain object, so a method such as `add` is the user's own, and none of a collection. */
+  readonly isRecord: boolean;
 }
 
 interface Use {
@@ -149,10 +151,12 @@ class FieldUses {
     const uses: Use[] = [];
     /** The variables that hold a field, or a part of one. */
     const aliases = new Map<string, { readonly field: Field; readonly depth: number }>();
+    /** The last statement that only updates a field, as in `this.#n = this.#n + 1`. What it reads of that field goes nowhere else. */
+    let update: { readonly field: Field; readonly to: number } | undefined;
     for (let at = code.from; at < code.to; at++) {
       const [name, owner] = [textAt(tokens, at), this.#ownerAt(code, at)];
       const isVariable = textAt(tokens, at - 1) !== '.';
-      if (isVariable && isDeclaration(tokens, at)) aliases.delete(name);
+      if (isVariable && aliases.has(name) && getsNewValue(tokens, at)) aliases.delete(name);
       const alias = isVariable ? aliases.get(name) : undefined;
       const field = alias?.field ?? (owner && this.#fieldOf(code.source, name, owner.isClass));
       if (field === undefined) continue;
@@ -161,11 +165,18 @@ class FieldUses {
       const isOfVariable = alias !== undefined && path.depth === 0;
       const counts =
         depth === 0 || field.contents === 'plain data' || (depth === 1 && field.contents !== 'other');
-      const changes = path.changes && counts && !isOfVariable && !isMadeAtFirstUse(code, path, depth);
-      uses.push({ field, changes, reads: !path.changes || !isStatement(tokens, path) });
-      const isWhole = !path.changes && endOfExpression(tokens, path.from) === path.to;
-      if (isWhole && textAt(tokens, path.from - 1) === '=' && isDeclaration(tokens, path.from - 2))
-        aliases.set(textAt(tokens, path.from - 2), { field, depth });
+      const isOwnMethod = path.isCall === true && field.isRecord && depth === 1;
+      const changes =
+        path.changes && counts && !isOfVariable && !isOwnMethod && !isMadeAtFirstUse(code, path, depth);
+      const onlyWrites = path.changes && isStatement(tokens, path);
+      uses.push({ field, changes, reads: !onlyWrites && !(update?.field === field && at < update.to) });
+      if (onlyWrites && onlyComputes(tokens, { from: at + 1, to: path.to })) update = { field, to: path.to };
+      if (path.changes || !isDeclaration(tokens, path.from - 2)) continue;
+      const [variable, binding] = [textAt(tokens, path.from - 2), textAt(tokens, path.from - 1)];
+      const isWhole = endOfExpression(tokens, path.from) === path.to;
+      if (binding === '=' && isWhole) aliases.set(variable, { field, depth });
+      if (binding === 'of' && (isWhole || textsAt(tokens, path.to, 5) === '. values ( ) )'))
+        aliases.set(variable, { field, depth: depth + 1 });
     }
     return uses;
   }
@@ -182,12 +193,12 @@ class FieldUses {
     const key = member ?? name;
     if (!this.#fields.has(key)) {
       const label = `${isPrivate ? 'private' : 'static'} field ${name}`;
-      const contents = isPrivate
-        ? contentsInSource(source.tokens, member!)
-        : contentsOfValue(
+      const shape = isPrivate
+        ? shapeInSource(source.tokens, member!)
+        : shapeOfValue(
             candidates.map(({ Class }) => Object.getOwnPropertyDescriptor(Class, name)).find(Boolean)?.value,
           );
-      this.#fields.set(key, { label, contents });
+      this.#fields.set(key, { label, ...shape });
     }
     return this.#fields.get(key);
   }
@@ -206,10 +217,30 @@ const textsAt = (tokens: readonly Token[], from: number, count: number): string 
 const isDeclaration = (tokens: readonly Token[], at: number): boolean =>
   /^(?:const|let|var)$/.test(textAt(tokens, at - 1));
 
+/** Whether the variable at this index is declared, assigned, or a parameter of an arrow function. */
+const getsNewValue = (tokens: readonly Token[], at: number): boolean => {
+  if (isDeclaration(tokens, at) || /^=>?$/.test(textAt(tokens, at + 1))) return true;
+  let end = at + 1;
+  while (textAt(tokens, end) === ',') end += 2;
+  return textsAt(tokens, end, 2) === ') =>';
+};
+
+/** Whether the rest of a change has no second change, and calls nothing but `Math` and the `get` of a collection. */
+const onlyComputes = (tokens: readonly Token[], { from, to }: Range): boolean => {
+  const isEffect = ({ text }: Token, offset: number): boolean => {
+    const at = from + offset;
+    if (text !== '(') return ASSIGNMENT.test(text) || STEP.test(text);
+    return endsValue(tokens, at - 1) && textAt(tokens, at - 1) !== 'get' && textAt(tokens, at - 3) !== 'Math';
+  };
+  return tokens.slice(from, to).filter(isEffect).length <= 1;
+};
+
 /** An expression that begins with a field, and goes `depth` levels into it. A changing method counts as a level. */
 interface Path extends Range {
   readonly depth: number;
   readonly changes: boolean;
+  /** The change is the call of a method. */
+  readonly isCall?: boolean;
 }
 
 const pathAt = (tokens: readonly Token[], from: number, next: number): Path => {
@@ -222,7 +253,7 @@ const pathAt = (tokens: readonly Token[], from: number, next: number): Path => {
     else if (textAt(tokens, to + 2) !== '(') to += 2;
     else if (SELECTING_METHOD.test(name)) to = after(tokens, to + 2);
     else if (CHANGING_METHOD.test(name))
-      return { from, to: after(tokens, to + 2), depth: depth + 1, changes: true };
+      return { from, to: after(tokens, to + 2), depth: depth + 1, changes: true, isCall: true };
     else return { from, to, depth, changes: false };
   }
   const [before, behind] = [textAt(tokens, from - 1), textAt(tokens, to)];
@@ -250,52 +281,81 @@ const isStatement = (tokens: readonly Token[], { from, to }: Range): boolean => 
   if (before === 'void') return true;
   // The left side of a comma, in parentheses that are no call.
   if (before === '(' && behind === ',') return !endsValue(tokens, from - 2);
+  const followsCase = /(?:^| )(?:case \S+(?: \. \S+)?|[;{}] default) :$/.test(textsAt(tokens, from - 5, 5));
   const begins =
-    /^(?:[;{})]|else)$/.test(before) || (tokens[from]!.beginsLine && endsValue(tokens, from - 1));
+    /^(?:[;{})]|else)$/.test(before) ||
+    followsCase ||
+    (tokens[from]!.beginsLine && endsValue(tokens, from - 1));
   return begins && endOfExpression(tokens, from) === to;
 };
 
-/** Whether the change is `??=` or `||=` with a value that depends on neither the call, the state, the time nor chance. */
+/** Whether an assignment is all that an `if` does, and that `if` tests only that the same field is empty. */
+const isIfEmpty = (tokens: readonly Token[], { from, to }: Range, operator: number): boolean => {
+  const hasBlock = textAt(tokens, from - 1) === '{';
+  const [closing, end] = [from - (hasBlock ? 2 : 1), textAt(tokens, to) === ';' ? to + 1 : to];
+  const opening = textAt(tokens, closing) === ')' ? tokens[closing]!.partner! : 0;
+  if (textAt(tokens, opening - 1) !== 'if' || (hasBlock && tokens[from - 1]!.partner !== end)) return false;
+  const field = textsAt(tokens, from, operator - from);
+  const test = textsAt(tokens, opening + 1, closing - opening - 1).replace(field, () => 'field');
+  const isOfEmpty = /^(?:! field|field ===? (?:null|undefined|void 0))$/.test(test);
+  return isOfEmpty && textAt(tokens, hasBlock ? end + 1 : end) !== 'else';
+};
+
+/**
+ * Whether the change fills an empty field, with `??=`, `||=` or an `if`, and with a value that depends on neither the call, the
+ * state, the time nor chance. `true` is no such value, since it records that something has happened.
+ */
 const isMadeAtFirstUse = ({ source: { tokens }, ...code }: Code, path: Path, depth: number): boolean => {
   let operator = path.from;
-  while (operator < path.to && !/^(?:\?\?|\|\|)=$/.test(textAt(tokens, operator)))
+  while (operator < path.to && !/^(?:\?\?|\|\|)?=$/.test(textAt(tokens, operator)))
     operator = after(tokens, operator);
-  if (depth > 0 || operator >= path.to) return false;
+  if (depth > 0 || operator >= path.to || textAt(tokens, operator + 1) === 'true') return false;
+  if (textAt(tokens, operator) === '=' && !isIfEmpty(tokens, path, operator)) return false;
   const variablesIn = (from: number, to: number): string[] =>
     tokens
       .slice(from, to)
       .flatMap(({ text }, at) => (isName(text) && textAt(tokens, from + at - 1) !== '.' ? [text] : []));
   const outside = new Set([...variablesIn(code.from, path.from), ...variablesIn(path.to, code.to)]);
-  const isLocal = (name: string): boolean => outside.has(name) && name !== 'this' && !/^[A-Z]/.test(name);
-  const varies = ({ text }: Token): boolean => /^(?:state|database|db|Date|random\w*)$/.test(text);
+  const isLocal = (name: string): boolean => outside.has(name) && !/^(?:[A-Z]|this$|null$)/.test(name);
+  // Neither an adapter, as in `drizzle(() => this.database)`, nor a prepared query has read a row.
+  const readsNoRow = (at: number): boolean =>
+    textsAt(tokens, at - 3, 5) === '=> this . database )' ||
+    textsAt(tokens, path.to - 4, 4) === '. prepare ( )';
+  const varies = ({ text }: Token, offset: number): boolean =>
+    /^(?:state|Date|random\w*)$/.test(text) ||
+    (/^(?:database|db)$/.test(text) && !readsNoRow(operator + offset));
   return !variablesIn(operator, path.to).some(isLocal) && !tokens.slice(operator, path.to).some(varies);
 };
 
 /** Goes by the initializer of a private field, or else by the first assignment to it. */
-const contentsInSource = (tokens: readonly Token[], member: ClassMember): Contents => {
+const shapeInSource = (tokens: readonly Token[], member: ClassMember): Omit<Field, 'label'> => {
   const assigned = tokens.findIndex(
     ({ text }, at) => text === member.name && /^(?:\?\?|\|\|)?=$/.test(textAt(tokens, at + 1)),
   );
   const from = member.from < member.to ? member.from : assigned + 2;
   const value = tokens.slice(from, endOfExpression(tokens, from));
   const first = textAt(value, textAt(value, 0) === 'new' ? 1 : 0);
-  if (first !== '[' && first !== '{' && !COLLECTION.test(first)) return 'other';
+  if (first !== '[' && first !== '{' && !COLLECTION.test(first))
+    return { contents: 'other', isRecord: false };
+  const isRecord = first === '{' || textsAt(value, 0, 5) === 'Object . freeze ( {';
   const isForeign = ({ text }: Token, at: number): boolean =>
     isName(text) &&
     !COLLECTION.test(text) &&
     textAt(value, at - 1) !== '.' &&
     (text === 'this' || /^[(.]$/.test(textAt(value, at + 1)));
-  return value.some(isForeign) ? 'a collection of other things' : 'plain data';
+  const hasOthers = value.some((token, at) => token.text === '=>' || isForeign(token, at));
+  return { contents: hasOthers ? 'a collection of other things' : 'plain data', isRecord };
 };
 
-const contentsOfValue = (value: unknown): Contents => {
-  if (!isCollection(value)) return 'other';
+const shapeOfValue = (value: unknown): Omit<Field, 'label'> => {
+  if (!isCollection(value)) return { contents: 'other', isRecord: false };
   const items =
     value instanceof Map || value instanceof Set
       ? [...value.values()]
       : Object.values(Object.getOwnPropertyDescriptors(value)).map((each): unknown => each.value);
   const isForeign = (item: unknown): boolean => Object(item) === item && !isCollection(item);
-  return items.some(isForeign) ? 'a collection of other things' : 'plain data';
+  const isRecord = Object.prototype.toString.call(value) === '[object Object]';
+  return { contents: items.some(isForeign) ? 'a collection of other things' : 'plain data', isRecord };
 };
 
 /** Goes by the name of the value's class, which is the same in every realm. */

@@ -41,6 +41,15 @@ test.each([
   'static n = 1; a = this.command(() => this.constructor.n++);',
   'static n = 1; static next() { return this.n++; } a = this.command(() => Shop.next());',
   'static n = new Set(); a = this.command(() => Shop.n.add(1).size);',
+  '#n = [{ count: 0 }]; a = this.command(() => { for (const row of this.#n) row.count++; });',
+  '#n = new Map(); a = this.command(() => { for (const row of this.#n.values()) row.count = 0; });',
+  '#n; a = this.command(() => { this.#n ||= true; }); b = this.view(() => this.#n);',
+  '#n; a = this.command((at) => { if (!this.#n) this.#n = at.nowMs; return this.#n; });',
+  '#n; a = this.command(() => { if (!this.#n) { this.#n = 1; this.state.n++; } });',
+  '#n; a = this.command(() => { if (!this.#n) this.#n = 1; else this.state.n++; });',
+  '#n; #m; a = this.command(() => { if (!this.#m) this.#n = 1; }); b = this.view(() => this.#n);',
+  '#n = 0; a = this.command(() => { this.#n = (this.state.n = this.#n) + 1; });',
+  '#n = 0; a = this.command(() => { this.#n = this.store(this.#n); });',
 ])('%s is refused, also in a subclass', (members) => {
   const Shop = classOf(members);
   for (const Class of [Shop, classOf('', Shop, 'Outlet')])
@@ -66,6 +75,19 @@ test.each([
   'get #n() { return this.state; } a = this.command(() => this.#n.n++);',
   'a = this.command(() => new (class { #n = 1; next() { return this.#n++; } })().next());',
   'static n = { list: [] }; a = this.command(() => { const own = structuredClone(Shop.n); own.list.push(1); });',
+  '#n; a = this.command(() => { if (!this.#n) this.#n = new TextEncoder(); return this.#n.encode("a"); });',
+  '#n = null; get n() { if (this.#n === null) { this.#n = /a/; } return this.#n; } a = this.command(() => this.n);',
+  'static n; a = this.command(() => { if (Shop.n === void 0) Shop.n = [1, 2]; return Shop.n[0]; });',
+  '#n; get db() { return (this.#n ??= drizzle(() => this.database)); } a = this.command(() => this.db);',
+  '#n; a = this.command(() => (this.#n ??= this.db.select().from(notes).prepare()).all());',
+  '#n = { add: (n) => (this.state.n += n) }; a = this.command(() => this.#n.add(2));',
+  '#n = Object.freeze({ money: { add: (a, b) => a + b } }); a = this.command(() => this.#n.money.add(1, 2));',
+  'static n = { add: (a, b) => a + b }; a = this.command(() => Shop.n.add(1, 2));',
+  'static n = new Map(); a = this.command(() => { Shop.n.set("a", (Shop.n.get("a") ?? 0) + 1); });',
+  '#n = 0; a = this.command((at) => { this.#n = Math.max(this.#n, at.nowMs); });',
+  'static n = 0; a = this.command((kind) => { switch (kind) { case 0: Shop.n++; default: Shop.n++; } });',
+  'static n = { count: 0 }; a = this.command(() => { let row = Shop.n; row = { ...row }; row.count++; });',
+  '#n = [{}]; a = this.command(() => { for (const row of this.#n) this.state.all.push({ ...row }); this.state.all.forEach((row) => row.count++); });',
 ])('%s is allowed', (members) => {
   expect(whyLosesData(classOf(members))).toBeUndefined();
 });
