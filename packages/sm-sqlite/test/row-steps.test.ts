@@ -153,6 +153,9 @@ test.each(
       'ALTER TABLE seats ADD stock INT NOT NULL DEFAULT 0 CHECK (stock >= 0)',
       'ALTER TABLE seats ADD owner REFERENCES owners ON DELETE CASCADE; ALTER TABLE seats ADD twice AS (2 * seat)',
     ],
+    'a unique index on a new column in lower case': [
+      'ALTER TABLE seats ADD email; CREATE UNIQUE INDEX i ON seats (lower(email))',
+    ],
     'a unique index that exists': ['CREATE UNIQUE INDEX IF NOT EXISTS one_buyer ON seats (seat)'],
     'drops that no write notices': ['DROP INDEX by_buyer; ALTER TABLE seats DROP note; DROP TABLE visits'],
     'a drop of both ends of a foreign key': ['DROP TABLE visits; DROP TABLE pets', 'DROP TABLE owners'],

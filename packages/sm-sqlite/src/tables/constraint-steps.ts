@@ -102,6 +102,7 @@ export class ConstraintSteps {
     if (tableAge === undefined) return undefined;
     // NULL equals nothing, so one column that nobody has filled keeps all rows distinct.
     const ages = itemsOfList(tokens)
+      .map((item) => (isFolded(item) ? item.slice(2, 3) : item))
       .filter((item) => /^(|asc|desc|collate)$/.test(item[1]?.text ?? ''))
       .map(([column]) => this.#emptyColumns.get(`${table}.${column?.text}`) ?? tableAge);
     this.#indexes.set(name, index);
@@ -148,6 +149,10 @@ export class ConstraintSteps {
     return this.#database.all(KEYS) as unknown as Key[];
   }
 }
+
+/** Whether an item of an index is a column in `lower`, `upper` or `trim`, which turn NULL into NULL. */
+const isFolded = (item: readonly Token[]): boolean =>
+  item.length === 4 && /^(lower|upper|trim)$/.test(keywordAt(item, 0)) && keywordAt(item, 1) === '(';
 
 const hasAny = (tokens: readonly Token[], ...keywords: readonly string[]): boolean =>
   tokens.some((_, at) => keywords.includes(keywordAt(tokens, at)));
