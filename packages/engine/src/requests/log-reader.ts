@@ -8,6 +8,7 @@ import {
   type LogRecord,
   type ReadRange,
 } from '@gaios/sm-base';
+import { asBuffer } from '@gaios/checkpoint/internal';
 import { copyOf } from '@gaios/sm-base/internal';
 import type { LoggedInstance } from '../api/types.ts';
 import type { Executor } from '../execution/executor.ts';
@@ -54,7 +55,7 @@ const toInstance = (
     .flatMap(({ smId, payload }, batchIndex) => {
       const status = executor.statusOf(instanceId, batchIndex);
       return smId < RESERVED_SM_ID
-        ? { smId, value: copyOf(payload), ...(status !== undefined && { status }) }
+        ? { smId, value: asBuffer(copyOf(payload)), ...(status !== undefined && { status }) }
         : [];
     }),
 });

@@ -32,7 +32,8 @@ export const isConstant = (root: object, changeable: Set<object>): boolean => {
 
 /** The objects that a frozen object contains. Returns undefined if the object itself can change. */
 const frozenParts = (object: object): object[] | undefined => {
-  if (!Object.isFrozen(object) || types.isDate(object) || types.isAnyArrayBuffer(object)) return undefined;
+  const hasContents = types.isDate(object) || types.isAnyArrayBuffer(object) || types.isDataView(object);
+  if (hasContents || !Object.isFrozen(object)) return undefined;
   const parts: unknown[] = [];
   if (types.isMap(object) || types.isSet(object)) {
     // `Object.freeze` leaves the entries open. Libraries such as Immer also replace the methods that change them.

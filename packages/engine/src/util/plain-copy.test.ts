@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
@@ -27,6 +28,14 @@ class Id extends Uint8Array {}
 class Refusal extends Error {
   account = new Account();
 }
+class Tagged extends Account {
+  get [Symbol.toStringTag]() {
+    return 'Tagged';
+  }
+}
+class Watched extends EventEmitter {
+  cents = 1;
+}
 class Safe {
   #cents = 1;
   get cents() {
@@ -52,6 +61,9 @@ test.each<[string, unknown]>([
   ['an instance', { accounts: [new Account()] }],
   ['a frozen instance that holds an object', freeze(new Account())],
   ['instances of subclasses', [Rows.of(row()), new Index([[1, row()]]), Id.of(1, 2)]],
+  ['an instance with a tag', new Tagged()],
+  ['an emitter with fields', new Watched()],
+  ['a DataView', freeze({ view: freeze(new DataView(new ArrayBuffer(8))) })],
   ['an error that holds an instance', new Refusal('no')],
 ])('a copy of %s is equal, and shares nothing', (_, value) => {
   const made = copyOfResult(value);
@@ -122,6 +134,18 @@ test('a result with private fields is refused, and the message names the class',
   expect(copyOfResult(new Safe()).detail).toContain('the class Safe');
 });
 
+// The sources are texts, so that no compiler changes them.
+test.each([
+  ['class { id = 1; #n = 1; static of(other) { return other.#n; } }', true],
+  ['class { id = 1; #n() {} m() { this.#n(); } }', true],
+  ['class { id = 1; get n() { return hidden.get(this); } }', true],
+  ['class { id = 1; static #n = 0; static next() { return ++this.#n; } }', false],
+  ['class { id = 1; static async #n() {} static m() { this.#n(); } }', false],
+  ['class { id = 1; /* this.#n was private */ url = "page#top" }', false],
+])('whether an instance of %s is refused: %s', (source, isRefused) => {
+  expect(copyOfResult(runInNewContext(`new (${source})()`)) instanceof Uncopyable).toBe(isRefused);
+});
+
 test('an instance in a query stays the same object', () => {
   const query = [new Account(), new Safe(), new Index()];
   expect(copyOfQuery(query).filter((each, at) => each !== query[at])).toEqual([]);
@@ -142,6 +166,8 @@ test('what a copy would spoil stays the same object', () => {
     new URL('https://example.org'),
     Promise.resolve(),
     Readable.from([]),
+    new EventEmitter(),
+    Object.assign(Promise.resolve(), { id: 1 }),
     () => {},
     new Int32Array(new SharedArrayBuffer(4)),
     freeze(new Safe()),

@@ -3,6 +3,7 @@
  * result would change one replica, and a later operation would change a result that is on its way.
  */
 
+import { EventEmitter } from 'node:events';
 import { Stream } from 'node:stream';
 import { isDeepStrictEqual, types } from 'node:util';
 import { isConstant, isObject } from './constants.ts';
@@ -10,8 +11,14 @@ import { isConstant, isObject } from './constants.ts';
 /** Up to this length, listing the keys of an array is the faster way to find properties beside its elements. */
 const SHORT_ARRAY = 16;
 
-/** Finds a private field in the source of a class, also after a compiler has moved it into a `WeakMap`. */
-const PRIVATE_FIELD = /this\.#|_private(Get|Add)\(|_class_?private_?field/i;
+/** Finds a private field that the author of a class, or a compiler, keeps in a `WeakMap`. */
+const FIELD_IN_WEAK_MAP = /\.get\(this\)|_private(Get|Add)\(|_class_?private_?field/i;
+
+/** Finds each private name in the source of a class, with the dot of a use or the `static` of a declaration. */
+const PRIVATE_NAME = /(\.|\bstatic[\s*]*(?:(?:async|get|set)[\s*]*)?)?(#[\p{ID_Continue}$]+)/gu;
+
+/** The properties that every emitter has. */
+const EMITTER_KEYS = new Set(Object.keys(new EventEmitter()));
 
 type Fields = Record<PropertyKey, unknown>;
 
@@ -142,8 +149,11 @@ const isOfUsersClass = (value: object, prototype: object): boolean => {
   if (parent === null) return !Object.hasOwn(prototype, 'hasOwnProperty');
   if (types.isMap(value) || types.isSet(value) || types.isDate(value))
     return Object.getPrototypeOf(parent) !== null;
-  // The other classes of JavaScript and Node.js, such as `Promise` and `URL`, have a tag of their own.
-  return types.isNativeError(value) || Object.prototype.toString.call(value) === '[object Object]';
+  if (types.isNativeError(value)) return true;
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (tag === 'Object') return true;
+  // The other classes of JavaScript and Node.js, such as `Promise` and `URL`, have a tag, and are global or show no fields.
+  return !(tag in globalThis) && Object.keys(value).length > 0 && !hasPrivateFields(prototype);
 };
 
 /** Copies the elements of an array or bytes, and nothing of a map or set. Returns undefined for a value of another kind. */
@@ -156,7 +166,8 @@ const shallowCopy = (value: object, prototype: object): object | undefined => {
   }
   if (types.isMap(value)) return new Map();
   if (types.isSet(value)) return new Set();
-  if (types.isDate(value) || types.isArrayBuffer(value)) return structuredClone(value);
+  if (types.isDate(value) || types.isArrayBuffer(value) || types.isDataView(value))
+    return structuredClone(value);
   return Object.hasOwn(prototype, 'hasOwnProperty') ? { ...value } : undefined;
 };
 
@@ -173,11 +184,13 @@ const shallowInstance = (value: object, prototype: object): object => {
 
 /**
  * Whether an instance stays the same object. Callers compare an error without nested data, an instance without any
- * data, and a static member of its own class with `===`. A copy of a stream would not work.
+ * data, and a static member of its own class with `===`. A copy of a stream or of a bare emitter would get no events.
  */
 const isShareable = (value: object): boolean => {
   if (types.isNativeError(value)) return !Object.values(value).some(isObject);
   if (value instanceof Stream || Object.values(value.constructor ?? {}).includes(value)) return true;
+  if (value instanceof EventEmitter && Object.keys(value).every((key) => EMITTER_KEYS.has(key)))
+    return !hasPrivateFields(Object.getPrototypeOf(value) as object);
   const isOrdinary = Object.prototype.toString.call(value) === '[object Object]';
   return (
     isOrdinary &&
@@ -195,10 +208,18 @@ const hasPrivateFields = (prototype: object | null): boolean => {
   if (has === undefined) {
     const Class: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
     const source = typeof Class === 'function' ? Function.prototype.toString.call(Class) : '';
-    has = PRIVATE_FIELD.test(source) || hasPrivateFields(Object.getPrototypeOf(prototype) as object | null);
+    has =
+      declaresPrivateFields(source) || hasPrivateFields(Object.getPrototypeOf(prototype) as object | null);
     privateFields.set(prototype, has);
   }
   return has;
+};
+
+/** Whether the source of a class both declares and uses a private member that is not static. A text seldom does both. */
+const declaresPrivateFields = (source: string): boolean => {
+  const names = [...source.matchAll(PRIVATE_NAME)];
+  const used = new Set(names.filter(([, before]) => before === '.').map(([, , name]) => name));
+  return FIELD_IN_WEAK_MAP.test(source) || names.some(([, before, name]) => !before && used.has(name));
 };
 
 /** Whether an array has more than its elements, as the match of a regular expression does. */

@@ -61,7 +61,8 @@ describe('a request id', () => {
     );
     expect(context.result).toBe(1);
     const values = await cluster.complete(cluster.node(1).getInstanceValue(0, instanceId));
-    expect(values).toEqual([{ smId: COUNTER, value: text('x') }]);
+    expect(values).toEqual([{ smId: COUNTER, value: Buffer.from('x') }]);
+    expect(values[0].value.toString()).toBe('x');
   });
 
   test('that was never executed is told apart from one that is too old to be known', async () => {
