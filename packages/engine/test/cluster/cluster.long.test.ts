@@ -356,7 +356,7 @@ test('idle groups send nothing: as many messages with a hundred groups as with o
   const sentInTenSeconds = async (groupCount: number): Promise<number> => {
     await start({ groupCount });
     // The nodes first balance their leaders.
-    await cluster.advance(15_000);
+    await cluster.advance(30_000);
     const before = cluster.network.sent;
     await cluster.advance(10_000);
     return cluster.network.sent - before;

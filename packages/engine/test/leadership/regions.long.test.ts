@@ -99,6 +99,8 @@ describe.each([
 
   test('leaders stay, and a read sees the write before it, on whichever node', async () => {
     await start(roundTripMs, [10, 10, 10]);
+    // The nodes first balance their leaders.
+    await cluster.advance(30_000);
     const before = leaders();
     let changes = 0;
     for (const node of cluster.nodes) node.on('leaderChange', () => void changes++);
