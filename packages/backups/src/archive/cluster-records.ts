@@ -1,6 +1,6 @@
 /**
  * The empty files that say whose backups a destination has. The names of backups have only a gid, which changes with each
- * restore and repair. So a cluster records its name, and its place among the clusters before it.
+ * restore and repair. So a cluster with the option `discover` records its name, and its place among the clusters before it.
  */
 
 import { createHash } from 'node:crypto';

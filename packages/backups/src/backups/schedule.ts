@@ -26,7 +26,7 @@ import { backupNameOf, isWhole, type Series, type SeriesEntry } from './series.t
 export interface ScheduleParts {
   readonly options: BackupSchedule;
   readonly nodeId: number;
-  /** The name that the destination is to record. */
+  /** The name that the destination is to record. Only with the option `discover`. */
   readonly clusterName?: string | undefined;
   readonly clock: Clock;
   readonly telemetry: Emitter<BackupEvents>;

@@ -37,7 +37,7 @@ const PIECE_MS = 2_000;
 
 /**
  * Resolves with the backup set of each gid that the cluster has had, the latest first. Those without a record count as
- * this cluster's, since they may be from an earlier release. Rejects with BACKUPS_EXIST if there are some that a node
+ * this cluster's, since they may be from before it had `discover`. Rejects with BACKUPS_EXIST if there are some that a node
  * must not restore, and as the destination does.
  */
 export const findBackupSets = async (cluster: LostCluster): Promise<BackupSet[]> => {

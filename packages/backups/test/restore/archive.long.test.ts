@@ -48,6 +48,16 @@ const start = async (options): Promise<Node> =>
     ...options,
   });
 
+/** An empty node bootstraps no cluster beside the backups of another, so this one gets its destination at its second start. */
+const startBeside = async (options): Promise<Node> => {
+  const place = { nodes: await localAddresses([1]), dataDir: newFolder() };
+  {
+    await using first = await start({ ...options, ...place, backups: undefined });
+    for (const { groupIdx } of first.status().groups) await first.readBarrier(groupIdx, CALL);
+  }
+  return start({ ...options, ...place });
+};
+
 /** Resolves with a time between all that was written and all that will be, once the archive has reached it. */
 const archived = async (of: Node): Promise<string> => {
   await sleep(5);
@@ -269,7 +279,7 @@ test('one backup of a destination stands for itself, unless a time is given', as
 test('of two clusters in one destination, the time or the user chooses', async () => {
   const { copy } = copyWithPieceOf('ann');
   await sleep(1_000);
-  await using other = await start({
+  await using other = await startBeside({
     stateMachines: () => [new Ledger()],
     backups: { to: copy, logEveryMs: 100 },
   });
@@ -285,7 +295,7 @@ test('the time does not choose a busy cluster over an idle one that ran beside i
   await using busy = await start(options);
   await archived(busy);
   {
-    await using idle = await start(options);
+    await using idle = await startBeside(options);
     await archived(idle);
   }
   const at = await archived(busy);
@@ -300,7 +310,7 @@ test('the time does not choose a new cluster over an older one that may be idle'
   await using idle = await start(options);
   await archived(idle);
   await sleep(1_500);
-  await using busy = await start(options);
+  await using busy = await startBeside(options);
   await archived(busy);
   expect(
     await exported('Ledger', ...LEDGER, '--from', options.backups.to, '--at', await archived(busy)),

@@ -272,7 +272,12 @@ test.each([
 test('a cluster without the option writes nothing into an encrypted destination, and is unhealthy', async () => {
   const copy = copyOf(to);
   const before = fingerprint(copy);
-  const plain = await start({ to: copy });
+  // An empty node would refuse to start beside these backups.
+  const place = { nodes: await localAddresses([1]), dataDir: newFolder() };
+  const first = await start({}, { ...place, backups: undefined });
+  await first.readBarrier(0, CALL);
+  await first.close();
+  const plain = await start({ to: copy }, place);
   await add(plain, 'in plain text');
   await until(
     'both refusals',

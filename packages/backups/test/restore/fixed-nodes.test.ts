@@ -1,6 +1,6 @@
 /** Empty nodes with fixed `nodes` beside the backups of their cluster. All on real folders. */
 
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { closeAll, closesLater } from '@gaios/test-harness/alone';
@@ -52,12 +52,15 @@ const unreadable = () => {
   return { backups: { to: file } };
 };
 
-test('a single node refuses to start, unless the backups are those of another cluster name', async () => {
+test('a single node refuses to start beside its backups, and waits a while for a destination that cannot be read', async () => {
   await (await live([1]))[0].close();
   await expect(run(1)).rejects.toMatchObject({ code: 'BACKUPS_EXIST', facts: { to } });
   await expect(run(1, { bootstrap: true })).rejects.toMatchObject({ code: 'BACKUPS_EXIST' });
-  await expect(run(1, unreadable())).rejects.toMatchObject({ code: 'STORAGE_IO' });
-  expect((await write(await run(1, { clusterName: 'other' }))).result).toBe(1);
+  const away = unreadable();
+  const impatient = { silentAfterMs: 100 };
+  await expect(run(1, { ...away, tuning: impatient })).rejects.toMatchObject({ code: 'STORAGE_IO' });
+  setTimeout(() => rmSync(away.backups.to), 300);
+  expect((await write(await run(1, away))).result).toBe(1);
 });
 
 test('a node with a new disk joins, also without the destination, but empty nodes alone serve nothing', async () => {

@@ -38,8 +38,8 @@ const requireVersion = (cluster: TestCluster) => {
 
 test.each([1, 3])('a new cluster of %d nodes has the new version from its first instance', async (voters) => {
   const cluster = await TestCluster.start({ ...OPTIONS, voters });
-  await cluster.advance(5000);
-  // The second instance is the one by which the leader becomes ready.
+  await cluster.advance(4000);
+  // The second instance is the one by which the leader becomes ready. Balancing would add a third after five seconds.
   for (const group of cluster.nodes.flatMap((node) => node.status().groups))
     expect(group).toMatchObject({ clusterVersion: 3, chosenUpTo: 2 });
 });

@@ -10,6 +10,7 @@ import {
   decodeRecord,
   endOf,
   PeerInquiry,
+  sleep,
   storedIncarnation,
   type CheckedOptions,
   type RuntimePorts,
@@ -17,6 +18,9 @@ import {
 import type { NodeOptions, PendingRepair } from '@gaios/operations/internal';
 import { printable, type PeerAddress } from '@gaios/sm-base';
 import { openDestination } from './destination.ts';
+
+/** An empty node tries to read the destination of its backups for this many times `silentAfterMs`, which is a minute by default. */
+const OUTAGE_SILENCES = 12;
 
 export class FixedStart {
   readonly #options: CheckedOptions;
@@ -74,20 +78,25 @@ export class FixedStart {
 
   /** A node with peers only waits, because it may merely have got a new disk, and its peers may start later. */
   async #besideBackups(backups: NonNullable<NodeOptions['backups']>): Promise<string | undefined> {
-    const { clusterName, nodes } = this.#options;
+    const [{ clusterName, nodes, tuning }, { clock }] = [this.#options, this.#ports];
     const { cluster, isFolder } = openDestination(backups, clusterName);
-    try {
-      const { all, isEncrypted } = await surveyBackups(cluster);
-      const [latest] = all;
-      if (latest === undefined) return isFolder ? void checkMounted(cluster.to, {}) : undefined;
-      if (nodes.length > 1) return besideBackups(cluster.to, latest.lastMs);
-      throw refusal(cluster, latest, 'Check `dataDir`, and that its volume is mounted', { isEncrypted });
-    } catch (error) {
-      // A node can join its cluster while the destination is away.
-      const member = nodes.length > 1 ? (await this.#askAll()).find(({ hasLog }) => hasLog) : undefined;
-      if (member === undefined) throw error;
-      return besideMember(member.nodeId);
+    const untilMs = clock.monotonicMs() + OUTAGE_SILENCES * tuning.silentAfterMs;
+    let survey: Awaited<ReturnType<typeof surveyBackups>> | undefined;
+    while (survey === undefined) {
+      try {
+        survey = await surveyBackups(cluster);
+      } catch (error) {
+        // A node can join its cluster while the destination is away.
+        const member = nodes.length > 1 ? (await this.#askAll()).find(({ hasLog }) => hasLog) : undefined;
+        if (member !== undefined) return besideMember(member.nodeId);
+        if (clock.monotonicMs() >= untilMs) throw error;
+        await sleep(clock, this.#roundMs);
+      }
     }
+    const [latest] = survey.all;
+    if (latest === undefined) return isFolder ? void checkMounted(cluster.to, {}) : undefined;
+    if (nodes.length > 1) return besideBackups(cluster.to, latest.lastMs);
+    throw refusal(cluster, latest, 'Check `dataDir`, and that its volume is mounted', survey);
   }
 
   get #roundMs(): number {
