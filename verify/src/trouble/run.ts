@@ -49,12 +49,12 @@ export class TroubleRun {
   /** Bootstraps the cluster on links without a limit. By default, its machine has the id 1 and does nothing. */
   async start(options: TestClusterOptions): Promise<void> {
     // Node 1 gets all groups below, and the checks are about whether it keeps them.
-    const node = { balanceMasters: false, ...options.node };
+    const placed = { balanceMasters: false, ...options.node };
     const cluster = new TestCluster({
       seed: this.#seed,
       stateMachines: () => [new Sink()],
       ...options,
-      node,
+      node: placed,
     });
     this.cluster = cluster;
     this.wires = new Wires(cluster);

@@ -16,7 +16,7 @@ export const dropSlot = async (replay: Replay, machine: StateMachine, slot: numb
       `slots of machine ${smId} have moved, but its class in --module has no \`exportSlot\``,
     );
   const pageAfter = async (after?: string): Promise<SlotPage | undefined> =>
-    await whileReadable(machine, () => machine.exportSlot?.(slot, after, replay.queryContext(smId)));
+    whileReadable(machine, () => machine.exportSlot?.(slot, after, replay.queryContext(smId)));
   let first: Buffer | undefined;
   let idleDrops = 0;
   let bytesLeft = Infinity;

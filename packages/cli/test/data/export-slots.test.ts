@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import type { SlotRow } from '@gaios/engine/internal';
-import { gaios } from '@gaios/test-harness/command';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { moduleOf, newFolder } from '@gaios/test-harness/log-folders';
 import { Orders } from '@gaios/test-harness/modules/log/orders';
@@ -52,11 +51,11 @@ const exported = async (smId: number, ...flags: string[]) => {
   const { code, err } = await live.run(['export', smId, '--all-groups', '--to', to, ...flags]);
   if (code !== 0) return { err, isWritten: existsSync(to) };
   return readdirSync(to)
-    .flatMap((name) => {
+    .flatMap((name): string[] => {
       const path = join(to, name);
       if (name.endsWith('.json')) return JSON.parse(readFileSync(path, 'utf8')).lists.$map.map(([key]) => key);
       const database = new Database(path);
-      const ids = database.prepare('SELECT id FROM orders').pluck().all();
+      const ids = database.prepare('SELECT id FROM orders').pluck().all() as string[];
       database.close();
       return ids;
     })

@@ -94,7 +94,8 @@ export class FixedStart {
       }
     }
     const [latest] = survey.all;
-    if (latest === undefined) return isFolder ? void checkMounted(cluster.to, {}) : undefined;
+    if (latest === undefined && isFolder) checkMounted(cluster.to, {});
+    if (latest === undefined) return undefined;
     if (nodes.length > 1) return besideBackups(cluster.to, latest.lastMs);
     throw refusal(cluster, latest, 'Check `dataDir`, and that its volume is mounted', survey);
   }

@@ -11,9 +11,10 @@ export class Orders extends SqliteStateMachine<undefined> {
   apply(database: MachineDatabase, value: Uint8Array, { slot, move }: ExecuteContext): undefined {
     // It deletes from the end, so the first page stays the same for long.
     const last = 'SELECT max(id) FROM orders WHERE slot = ?';
-    if (move === 'drop') return void database.run(`DELETE FROM orders WHERE id = (${last})`, slot!);
-    for (const id of JSON.parse(Buffer.from(value).toString()) as string[])
-      database.run('INSERT INTO orders VALUES (?, ?)', slotOfKey(id, Orders.groups), id);
+    if (move === 'drop') database.run(`DELETE FROM orders WHERE id = (${last})`, slot!);
+    else
+      for (const id of JSON.parse(Buffer.from(value).toString()) as string[])
+        database.run('INSERT INTO orders VALUES (?, ?)', slotOfKey(id, Orders.groups), id);
   }
 
   override exportSlot(
