@@ -87,9 +87,11 @@ test('a single node whose replay differs from its log does not serve', async () 
   expect(await balanceOf(await start(1, { fee: 1 }), ACCOUNT)).toBe(99);
 }, 180_000);
 
-test('a node whose code cannot load its own snapshot does not serve', async () => {
+test('a node whose code cannot load its own snapshot keeps its log', async () => {
   const start = await clusterOf(1, 5_000);
   await (await start(1, { fee: 1 })).propose(0, Uint8Array.of(1), ACCOUNT);
-  expect(await balanceOf(await start(1, { fee: 1, loses: 1 }), ACCOUNT)).toBe('GROUP_STALLED');
+  await expect((await start(1, { fee: 1, loses: 1 })).checkpoint(0)).rejects.toThrow('another stateHash');
+  expect(await balanceOf(await start(1, { fee: 1, loses: 1 }), ACCOUNT)).toBe(99);
+  await (await start(1, { fee: 1 })).checkpoint(0);
   expect(await balanceOf(await start(1, { fee: 1 }), ACCOUNT)).toBe(99);
 }, 180_000);

@@ -15,8 +15,6 @@ import { expectEqual, onCluster, Stage } from '../harness/probe.ts';
 interface Build {
   readonly smId?: number;
   readonly fee?: number;
-  /** What a load loses. */
-  readonly loses?: number;
   readonly hashThrows?: boolean;
   /** Whether its result is the balance. */
   readonly answers?: boolean;
@@ -27,26 +25,26 @@ interface Build {
 class Account extends SnapshotStateMachine {
   readonly smId: number;
   cents = 0;
-  readonly #build: Build;
+  readonly build: Build;
 
   constructor(build: Build = {}) {
     super();
     this.smId = build.smId ?? 1;
-    this.#build = build;
+    this.build = build;
   }
 
   execute(): number | undefined {
-    this.cents += 100 - (this.#build.fee ?? 0);
-    return this.#build.answers === true ? this.cents : undefined;
+    this.cents += 100 - (this.build.fee ?? 0);
+    return this.build.answers === true ? this.cents : undefined;
   }
 
   override stateHash(): Uint8Array {
-    if (this.#build.hashThrows === true) throw new Error('a bug');
+    if (this.build.hashThrows === true) throw new Error('a bug');
     return Buffer.from(`${this.cents}`);
   }
 
   beginSnapshot(): Snapshot {
-    const copy = Buffer.from(`${this.cents}${' '.repeat(this.#build.padding ?? 0)}`);
+    const copy = Buffer.from(`${this.cents}${' '.repeat(this.build.padding ?? 0)}`);
     async function* bytes(): AsyncGenerator<Uint8Array> {
       yield await Promise.resolve(copy);
     }
@@ -54,7 +52,14 @@ class Account extends SnapshotStateMachine {
   }
 
   async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-    this.cents = ((await json(bytes)) as number) - (this.#build.loses ?? 0);
+    this.cents = (await json(bytes)) as number;
+  }
+}
+
+/** Its load leaves the state as it is, which only a new object shows. */
+class Forgetful extends Account {
+  override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    await json(bytes);
   }
 }
 
@@ -147,6 +152,26 @@ const WITH_HASH = {
   harmless: () => Object.assign(new Account(), { stateHash: () => Buffer.from('another') }),
 };
 
+/** All nodes have a wrong load. After a checkpoint and a restart, they must still have the payment. */
+const keepsLog = (voters: number) => (): Promise<void> =>
+  new Accounts().run(
+    () => new Forgetful(),
+    { ...OPTIONS, voters },
+    async (stage) => {
+      const { cluster } = stage;
+      await stage.pay();
+      await cluster.complete(
+        cluster
+          .node(1)
+          .checkpoint(0)
+          .catch(() => {}),
+      );
+      await cluster.advance(SETTLED_MS);
+      await stage.getsReadyWith(() => new Forgetful());
+      expectEqual('the state after a restart', stage.machines.get(voters)?.cents, 100);
+    },
+  );
+
 export const byteForkProbes = {
   oddResults: (): Promise<void> =>
     new Accounts<StateMachine>().run(
@@ -235,7 +260,7 @@ export const byteForkProbes = {
       },
     ),
 
-  ownSnapshot: refused({ loses: 1 }, { voters: 3 }),
-  ownSnapshotAlone: refused({ loses: 1 }, { voters: 1 }),
+  ownSnapshot: keepsLog(3),
+  ownSnapshotAlone: keepsLog(1),
   throwingHash: refused({ hashThrows: true }, { voters: 3 }),
 };

@@ -245,13 +245,21 @@ export const forkBugs = {
     'outvotedHash',
   ),
   'own-snapshot-not-checked': bug(
-    'code that cannot load its own snapshot passes its startup check',
-    [engine('audits/bytes/snapshot-check'), 'hash !== before.hash &&', "hash === '' &&"],
+    'a checkpoint whose snapshot has failed its test replaces the log',
+    [
+      engine('checkpoints/snapshot-tests'),
+      "throw new GaiosError('CHECKPOINT_FAILED', tested.failure, { facts, cause: verdict.thrown });",
+      'return;',
+    ],
     'ownSnapshot',
   ),
-  'single-node-not-tried': bug(
-    'a single node does not load its own snapshot',
-    [engine('audits/bytes/startup-check'), 'if (hasTime) for (', 'if (!hasTime) for ('],
+  'snapshot-tested-in-running-object': bug(
+    'a snapshot is loaded into the running object, where a forgotten field survives',
+    [
+      'packages/checkpoint/src/creation/snapshot-tester.ts',
+      'const made = this.#objects.make();',
+      'const made = this.#machine;',
+    ],
     'ownSnapshotAlone',
   ),
   'throwing-hash-passes': bug(

@@ -131,11 +131,9 @@ describe('a bad image', () => {
 });
 
 test.each([false, true])(
-  'a bad snapshot or hash stops a rollout although the log is whole, with keepDisks: %s',
+  'a bad hash stops a rollout although the log is whole, with keepDisks: %s',
   async (keepDisks) => {
     await fill(Hashed);
-    await expect(cluster.rollOut({ keepDisks, ...image(Misreads) })).rejects.toThrow('after it has loaded');
-    await cluster.rollOut({ keepDisks, ...image(Hashed) });
     await expect(cluster.rollOut({ keepDisks, ...image(Throws) })).rejects.toThrow('throws on this node');
     await cluster.rollOut({ keepDisks, ...image(Hashed) });
     expect(await add(0)).toBe(2);

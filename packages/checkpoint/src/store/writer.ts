@@ -133,6 +133,16 @@ export class CheckpointWriter {
     }
   }
 
+  /** Reads a file that was added. The reader may keep or change the pieces. */
+  async *read({ smId, path, size }: ManifestFile): AsyncGenerator<Uint8Array> {
+    const file = await this.#store.files.open(join(this.#side, join(machineFolder(smId), path)), 'read');
+    try {
+      for await (const piece of piecesOf(file, size)) yield new Uint8Array(piece);
+    } finally {
+      await file.close().catch(() => {});
+    }
+  }
+
   /**
    * Adds a file that never changes by a hard link. Resolves with false if the file system cannot link it. If an earlier
    * checkpoint has that very file, its hash is kept. A name and a size would not prove that, since the stores of two

@@ -2,7 +2,7 @@
 
 import { AUDIT_SM_ID, printable } from '@gaios/sm-base';
 import type { ForkStatus } from '../api/fork-types.ts';
-import { HISTORY, RESULTS, SNAPSHOT } from './bytes/aspects.ts';
+import { HISTORY, RESULTS } from './bytes/aspects.ts';
 
 export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' | 'reaction'> {
   /** The name of the machine's class. */
@@ -45,11 +45,9 @@ const isOfResults = ({ aspects }: Fork): boolean => Object.keys(aspects).join() 
 
 const isOfHistory = ({ aspects }: Fork): boolean => HISTORY in aspects;
 
-const isOfSnapshot = ({ aspects }: Fork): boolean => Object.keys(aspects).join() === SNAPSHOT;
-
 /** Whether a restart must remember the fork. No round could clear the other ones, and they show again if they are still there. */
 export const isLasting = (fork: Fork): boolean =>
-  !isOfResults(fork) && !isOfHistory(fork) && !isOfSnapshot(fork);
+  !isOfResults(fork) && !isOfHistory(fork);
 
 /** Says what differs, for example "the replies and state of Wallet (machine 1)". */
 export const subjectOf = ({ smId, name, aspects }: Pick<Fork, 'smId' | 'name' | 'aspects'>): string => {
@@ -86,7 +84,6 @@ const findingOf = (fork: Fork, nodeId: number, found: string): string => {
     return `old operations now have another effect on node ${nodeId}: its replay differs from the log in ${found}`;
   if (isOfResults(fork))
     return `node ${nodeId} differs from other nodes in ${found}, and Gaios cannot compare their states`;
-  if (isOfSnapshot(fork)) return `node ${nodeId} has another stateHash after it has loaded ${found}`;
   if (source === 'earlier')
     return `the code on the other nodes has changed, and node ${nodeId} has not followed: it differs from them in ${found}`;
   if (source === 'same' && cause === 'replay')
@@ -136,8 +133,6 @@ const adviceOf = (fork: Fork, nodeId: number, groupIdx: number): string => {
       'If the results are meant to differ between nodes, give the class a `stateHash`. ' +
       `Otherwise remove the cause, and restart the node. If the class has checkpoints, also choose a state: ${resolve()}`
     );
-  if (isOfSnapshot(fork))
-    return 'Nothing is lost. Go back to the previous code, or correct `beginSnapshot`, `loadSnapshot` or `stateHash`, and restart the node';
   if (reaction === 'reloads' && !isReleased) return RELOADS;
   if (reaction === 'reloads' && cause !== 'replay') return `${causes}${RELOADS}`;
   if (cause === 'split') return `${causes}Choose the node whose state is right, and run ${resolve()}`;

@@ -43,10 +43,6 @@ export class GroupDistrust implements AuditedCheckpoints {
     return this.#parts.creation.hasMade;
   }
 
-  get isMaking(): boolean {
-    return this.#parts.creation.isUnderWay;
-  }
-
   get newestBytes(): number {
     return this.#parts.creation.newestBytes ?? 0;
   }

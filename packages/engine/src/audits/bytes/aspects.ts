@@ -8,8 +8,6 @@ export const FORM = 'form';
 export const PROPOSED_BY = 'results of ';
 /** A row without a hash. It says that the machine had a proposer's `smCtx`, which may explain the results of that node alone. */
 export const CONTEXT = 'context';
-/** The state of a machine after it has loaded its own snapshot (snapshot-check.ts). No round has this aspect. */
-export const SNAPSHOT = 'snapshot';
 /** What the operations in the log have led to, when a start executes them again (replay-check.ts). No round has this aspect. */
 export const HISTORY = 'history';
 

@@ -1,6 +1,6 @@
 /**
- * The startup check of the machines on bytes that have a `stateHash` or a database. A replica that has started asks for a round at once,
- * and then tries its snapshots. Meanwhile it gets no vote, and its node is not ready. Where no comparison is possible, the startup check
+ * The startup check of the machines on bytes that have a `stateHash` or a database. A replica that has started asks for a round at once.
+ * Meanwhile it gets no vote, and its node is not ready. Where no comparison is possible, the startup check
  * ends without one.
  */
 
@@ -12,7 +12,6 @@ import type { Forks } from '../forks.ts';
 import { proposeAuditValue } from '../propose.ts';
 import { isMajority, PATIENCE_MS, type Round } from '../round.ts';
 import { isHintOnly } from './aspects.ts';
-import { SnapshotCheck } from './snapshot-check.ts';
 import { throwingLine, type StateRounds } from './state-rounds.ts';
 import type { AuditParts } from '../types.ts';
 
@@ -27,9 +26,6 @@ interface Comparers {
 }
 
 export class StartupCheck {
-  readonly snapshots: SnapshotCheck;
-  /** The only voter has nobody to ask, and tries its snapshots before its node has started. This resolves afterwards. */
-  alone: Promise<void> | undefined;
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
   readonly #rounds: StateRounds;
@@ -46,7 +42,6 @@ export class StartupCheck {
     this.#rounds = stateRounds;
     this.#forks = forks;
     this.#kept = rounds;
-    this.snapshots = new SnapshotCheck(parts, stateRounds, forks);
     stateRounds.onHashed = (machine) => this.#setThrowing(this.#throwing.filter((each) => each !== machine));
   }
 
@@ -87,20 +82,12 @@ export class StartupCheck {
     if (!isAlone && !group.leadership.isKnown) return;
     this.#hasBegun = true;
     const { limitMs } = this.#rounds;
-    if (isAlone && this.#withSnapshots.length > 0)
-      this.alone = hashTurns.addCheck((hasTime) => this.#runAlone(hasTime), limitMs);
-    else if (this.isPending) void hashTurns.addCheck((hasTime) => this.#run(hasTime), limitMs);
+    if (this.isPending) void hashTurns.addCheck((hasTime) => this.#run(hasTime), limitMs);
     else this.#end();
   }
 
   stop(): void {
     this.#setThrowing([]);
-  }
-
-  /** Never rejects. */
-  async #runAlone(hasTime: boolean): Promise<void> {
-    if (hasTime) for (const machine of this.#withSnapshots) await this.snapshots.run(machine);
-    this.#end();
   }
 
   /** Never rejects. */
@@ -117,9 +104,6 @@ export class StartupCheck {
     const isOver = (): boolean => instanceId === undefined || !this.isPending || this.#isAnswered(instanceId);
     await waitUntil(clock, isOver, limitMs);
     if (isWanted()) this.#setThrowing(this.#machines.withStateHash.filter(({ hashFailure }) => hashFailure));
-    for (const machine of this.#withSnapshots)
-      if (isWanted() && this.#rounds.isQuick(machine.smId) && this.#rounds.mayTry)
-        await this.snapshots.run(machine);
     this.#end();
   }
 
@@ -131,13 +115,6 @@ export class StartupCheck {
     const { group, liveness } = this.#parts;
     this.#throwing = machines;
     liveness.hashes.throwing[machines.length > 0 ? 'add' : 'delete'](group.groupIdx);
-  }
-
-  get #withSnapshots(): ComparedMachine[] {
-    const { smIds } = this.#rounds;
-    return this.#machines.withStateHash.filter(
-      (each) => smIds.includes(each.smId) && this.snapshots.applies(each),
-    );
   }
 
   get #voters(): readonly number[] {

@@ -195,17 +195,6 @@ export class StateRounds implements Due, Asker {
     return rows;
   }
 
-  /** The hash of the present state, or undefined if it is slow or throws. Call it while nothing is executed. */
-  async quickHash(machine: ComparedMachine): Promise<string | undefined> {
-    const [row] = await this.#limited(machine, this.limitMs);
-    return this.#limitsTaken.get(machine.smId) === 0 ? row?.[3] : undefined;
-  }
-
-  /** Whether this process has taken the machine's hash within the limit. */
-  isQuick(smId: number): boolean {
-    return this.#quick.has(smId);
-  }
-
   /** Lines for the status about the hashes that are not compared. */
   get notices(): string[] {
     const { group, liveness } = this.#parts;

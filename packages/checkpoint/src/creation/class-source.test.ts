@@ -1,0 +1,34 @@
+import { expect, test } from '@jest/globals';
+import { constructsHarmlessly, writesOutside } from './class-source.ts';
+
+/** The compiler of the tests would rewrite a class in this file. */
+const compiled = (source: string): unknown => (0, eval)(`(${source})`);
+
+test.each([
+  ['#a = new Map(); b = { c: [] }; run() { start(this); }', true],
+  ['#a = 0; listener = () => { this.#a++; };', true],
+  ['#a; constructor() { this.#a = new Set([1]); } // call(this)\n', true],
+  ['#fee; constructor(fee) { this.#fee = fee; } execute() { return this.#fee; }', true],
+  ['#zip; constructor(zip) { this.#zip = zip; } loadSnapshot() { return this.#zip; }', false],
+  ['#a = register(this);', false],
+  ['#timer = setInterval(() => {}, 10);', false],
+  ['#id = ++count;', false],
+  ['#a = (views.current = []);', false],
+  ['#a = new Worker("a");', false],
+  ['constructor() { latest = this; }', false],
+  ['constructor() { this.a = 1\n latest = this.a }', false],
+  ['constructor() { this.a = latest = []; }', false],
+  ['constructor() { this.start(); }', false],
+])('the class { %s } constructs harmlessly: %s', (body, expected) => {
+  expect(constructsHarmlessly(compiled(`class { ${body} }`))).toBe(expected);
+});
+
+test.each([
+  ['const rows = []; for (const [key, value] of all) rows[key] = value; this.rows = rows;', false],
+  ['let text; text = await read(bytes); this.index.clear(); all.forEach((row) => row.tags.add(1));', false],
+  ['index.clear();', true],
+  ['view.current = this.state;', true],
+  ['state = await json(bytes);', true],
+])('{ %s } writes outside: %s', (body, expected) => {
+  expect(writesOutside(compiled(`async function (groupIdx, bytes) { ${body} }`))).toBe(expected);
+});

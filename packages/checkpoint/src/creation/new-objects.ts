@@ -1,0 +1,185 @@
+/**
+ * Makes objects that are like a `SnapshotStateMachine` before its first operation or load, for the test of its snapshot.
+ *
+ * The option `stateMachines` cannot make them: it may return the running object, or remember the last one that it has made,
+ * as the tutorial's does. A constructor may do that, too. So a new object gets a copy of the fields that the running object
+ * had at its start. Its constructor runs only if that is evidently harmless, and is the only way to get `#private` members.
+ */
+
+import { types } from 'node:util';
+import { OPEN_GROUP, type SnapshotStateMachine } from '@gaios/sm-base';
+import { constructsHarmlessly, hasOnlyPublicState, writesOutside } from './class-source.ts';
+
+/** Initial fields with more values than this are not copied, since that would hold up the start. */
+const VALUES_MAX = 200_000;
+/** So many bytes count as one value. */
+const VALUE_BYTES = 64;
+
+type Class = new (...given: unknown[]) => SnapshotStateMachine;
+
+const isObject = (value: unknown): value is object =>
+  typeof value === 'function' || (typeof value === 'object' && value !== null);
+
+/** The prototypes of an object, without that of all objects. */
+const prototypesOf = (value: object): object[] => {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return prototype === null || Object.getPrototypeOf(prototype) === null
+    ? []
+    : [prototype, ...prototypesOf(prototype)];
+};
+
+/** Whether two values are the same function or of the same class. */
+const isAlike = (a: unknown, b: unknown): boolean =>
+  typeof a === 'function'
+    ? typeof b === 'function' && String(a) === String(b)
+    : isObject(a) && isObject(b) && prototypesOf(a).length > 0 && a.constructor === b.constructor;
+
+/** Copies data at every depth. Whatever else it meets, such as a listener or a connection, becomes the stub. */
+class Copier {
+  /** How often the stub was put in. */
+  stubs = 0;
+  readonly #stub: object;
+  readonly #copies = new Map<object, unknown>();
+  #values = 0;
+
+  constructor(stub: object) {
+    this.#stub = stub;
+  }
+
+  /** @throws RangeError if there is too much to copy */
+  copy(value: unknown): unknown {
+    this.#values += 1 + (ArrayBuffer.isView(value) ? value.byteLength / VALUE_BYTES : 0);
+    if (this.#values > VALUES_MAX) throw new RangeError('too many values');
+    if (!isObject(value)) return value;
+    const copy = this.#copies.get(value) ?? this.#copyObject(value);
+    this.#copies.set(value, copy);
+    if (copy === this.#stub) this.stubs++;
+    return copy;
+  }
+
+  #copyObject(value: object): unknown {
+    if (typeof value === 'function' || types.isProxy(value)) return this.#stub;
+    if (types.isTypedArray(value)) return Uint8Array.prototype.slice.call(value);
+    if (types.isDate(value)) return new Date(value);
+    const prototypes = prototypesOf(value);
+    const collection = Array.isArray(value)
+      ? []
+      : types.isMap(value)
+        ? new Map()
+        : types.isSet(value) && new Set();
+    const classes = collection === false ? prototypes : prototypes.slice(0, -1);
+    if (!classes.every(({ constructor }) => hasOnlyPublicState(constructor))) return this.#stub;
+    const copy = Object.setPrototypeOf(collection || {}, Object.getPrototypeOf(value) as object) as object;
+    const { stubs } = this;
+    this.#copies.set(value, copy);
+    if (types.isMap(value))
+      for (const [key, each] of value) Map.prototype.set.call(copy, this.copy(key), this.copy(each));
+    if (types.isSet(value)) for (const each of value) Set.prototype.add.call(copy, this.copy(each));
+    const keys = Reflect.ownKeys(value);
+    for (const key of keys) Reflect.defineProperty(copy, key, this.field(value, key));
+    // An instance with a callback or a handle in it may act on the world, as a timer or a client does.
+    if (classes.length > 0 && this.stubs > stubs) return this.#stub;
+    const isConstant =
+      Object.isFrozen(value) &&
+      !types.isMap(value) &&
+      !types.isSet(value) &&
+      keys.every(
+        (key) => Reflect.get(copy, key) !== this.#stub && Reflect.get(copy, key) === Reflect.get(value, key),
+      );
+    return isConstant ? value : copy;
+  }
+
+  /** The copy of one property. A getter may be bound to the running object. */
+  field(owner: object, key: PropertyKey): PropertyDescriptor {
+    const { get, set, ...field } = Reflect.getOwnPropertyDescriptor(owner, key)!;
+    return { ...field, value: this.copy(get ?? set ?? field.value) };
+  }
+}
+
+export class NewObjects {
+  /** Why no new object can be made, as the end of a sentence. */
+  readonly obstacle: string | undefined;
+  /** Whether a new object has used a stub. What it has done then proves nothing about its class. */
+  hasUsedStub = false;
+  readonly #machine: SnapshotStateMachine;
+  readonly #fields = {};
+  /** The initial values of the fields in which the copy has a stub. */
+  readonly #uncopied = new Map<PropertyKey, unknown>();
+  /** The constructor that is run: that of the class, or only that of `SnapshotStateMachine`. */
+  readonly #runs: Class | undefined;
+  readonly #stub: object;
+
+  /** Call before the machine executes or loads anything. */
+  constructor(machine: SnapshotStateMachine) {
+    this.#machine = machine;
+    const use = (): object => ((this.hasUsedStub = true), this.#stub);
+    this.#stub = new Proxy(() => {}, {
+      get: (_, key) => (key === 'then' ? void use() : use()),
+      apply: () => void use(),
+      set: () => Boolean(use()),
+      has: () => !use(),
+      ownKeys: (target) => (use(), Reflect.ownKeys(target)),
+      getPrototypeOf: () => (use(), null),
+    });
+    const prototypes = prototypesOf(machine);
+    const base = prototypes.findLastIndex((each) => Object.hasOwn(each, 'loadCheckpoint'));
+    const own = prototypes.slice(0, Math.max(0, base));
+    const classes = own.map(({ constructor }) => constructor);
+    if (own.length === 0 || types.isProxy(machine)) this.obstacle = 'it is no object of a class';
+    else if (
+      own.some(
+        (each) => Object.hasOwn(each, 'loadSnapshot') && writesOutside(Reflect.get(each, 'loadSnapshot')),
+      )
+    )
+      this.obstacle = 'its loadSnapshot changes something outside the object';
+    else if (machine[OPEN_GROUP] === undefined && classes.every(constructsHarmlessly))
+      this.#runs = classes[0] as Class;
+    else if (classes.every(hasOnlyPublicState)) this.#runs = prototypes[base]!.constructor as Class;
+    else
+      this.obstacle =
+        'it has #private members that Gaios cannot set up without side effects or without the arguments of its constructor';
+    this.obstacle ??= this.#keepFields();
+  }
+
+  /** Whether a field that had no value at the start has one now. The program may have set it up after `Node.run`. */
+  get hasLateField(): boolean {
+    const isUnset = (owner: object, key: PropertyKey): boolean =>
+      (Reflect.getOwnPropertyDescriptor(owner, key)?.value ?? undefined) === undefined;
+    return Reflect.ownKeys(this.#machine).some(
+      (key) => isUnset(this.#fields, key) && !isUnset(this.#machine, key),
+    );
+  }
+
+  /** @throws what the constructor throws */
+  make(): SnapshotStateMachine {
+    const { hasUsedStub } = this;
+    const { constructor } = Object.getPrototypeOf(this.#machine) as object;
+    const given = Array.from({ length: constructor.length }, () => this.#stub);
+    const made = Reflect.construct(this.#runs!, given, constructor) as SnapshotStateMachine;
+    const copier = new Copier(this.#stub);
+    for (const key of Reflect.ownKeys(this.#fields)) {
+      const value: unknown = Reflect.getOwnPropertyDescriptor(made, key)?.value;
+      // The constructor has made its own, such as an emitter or an arrow function.
+      if (!types.isProxy(value) && isAlike(this.#uncopied.get(key), value)) continue;
+      Reflect.defineProperty(made, key, copier.field(this.#fields, key));
+    }
+    this.hasUsedStub = hasUsedStub;
+    return made;
+  }
+
+  /** Returns an obstacle, if there is one. */
+  #keepFields(): string | undefined {
+    const copier = new Copier(this.#stub);
+    try {
+      for (const key of Reflect.ownKeys(this.#machine)) {
+        const field = copier.field(this.#machine, key);
+        Reflect.defineProperty(this.#fields, key, field);
+        if (field.value === this.#stub)
+          this.#uncopied.set(key, Reflect.getOwnPropertyDescriptor(this.#machine, key)?.value);
+      }
+      return undefined;
+    } catch {
+      return 'its initial fields are too large to be copied';
+    }
+  }
+}

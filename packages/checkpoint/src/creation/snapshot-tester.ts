@@ -1,0 +1,198 @@
+/**
+ * Loads the snapshot of a `SnapshotStateMachine` into a new object, and compares that with the running one
+ * (docs/state-machines.md, "The test of a snapshot"). It runs on the thread of the machine. A snapshot fails only on proof.
+ */
+
+import { createHash } from 'node:crypto';
+import { getHeapStatistics } from 'node:v8';
+import {
+  CONTENTS,
+  isSnapshotMachine,
+  printable,
+  type Slices,
+  type SnapshotDigest,
+  type SnapshotStateMachine,
+  type StateContext,
+  type StateMachine,
+} from '@gaios/sm-base';
+import { isTyped, versionOf } from '@gaios/sm-base/internal';
+import { loadSnapshot } from './loader.ts';
+import { FieldWatch, lacking, measureFields, type Measure } from './lost-fields.ts';
+import { checkPiece, checkSnapshot } from './machine-results.ts';
+import { NewObjects } from './new-objects.ts';
+
+/** A state takes up to this many times the size of its snapshot in memory. */
+const MEMORY_FACTOR = 10;
+const UNPAUSED: Slices = { pause: () => undefined, hold: () => () => {} };
+
+/** `why` is the end of a sentence. It has no data of the machine, and nothing that the machine has thrown. */
+export type SnapshotVerdict =
+  /** `uncompared`: the fields that differ in a class without a hash. They may be caches. */
+  | { readonly kind: 'passed'; readonly uncompared: readonly string[] }
+  /** The state is like the initial one, so a later snapshot has to be tested. */
+  | { readonly kind: 'empty' }
+  | { readonly kind: 'impossible'; readonly why: string }
+  | { readonly kind: 'failed'; readonly why: string; readonly thrown?: string };
+
+export interface WrittenSnapshot extends SnapshotDigest {
+  readonly instanceId: number;
+}
+
+export interface SnapshotTester {
+  /** Why no test is possible, if that is known beforehand. */
+  readonly obstacle: string | undefined;
+  /** Notes what the running object is like. Call it while the machine has the state of the snapshot, and is idle. */
+  observe(at: StateContext, usesHash: boolean, slices: Slices): Promise<void>;
+  /** Tests the snapshot of the state that was last observed. */
+  test(pieces: AsyncIterable<Uint8Array>, written: WrittenSnapshot, slices: Slices): Promise<SnapshotVerdict>;
+}
+
+/** The key under which a machine on a thread has the tester of the user's machine. */
+export const SNAPSHOT_TESTER: unique symbol = Symbol('snapshotTester');
+
+/** An object may serve several groups, and only the first finds it new. */
+const NEW_OBJECTS = new WeakMap<object, NewObjects>();
+
+/** Call before the machine executes or loads anything. Gaios itself writes the snapshots of typed machines, so they have no tester. */
+export const snapshotTesterOf = (machine: StateMachine, groupIdx: number): SnapshotTester | undefined => {
+  if (!isSnapshotMachine(machine) || isTyped(machine) || CONTENTS in machine) return undefined;
+  if (SNAPSHOT_TESTER in machine) return machine[SNAPSHOT_TESTER] as SnapshotTester;
+  const objects = NEW_OBJECTS.get(machine) ?? new NewObjects(machine);
+  NEW_OBJECTS.set(machine, objects);
+  return new LocalTester(machine, groupIdx, objects);
+};
+
+const impossible = (why: string): SnapshotVerdict => ({ kind: 'impossible', why });
+
+const hasRoomFor = (snapshotBytes: number): boolean => {
+  const {
+    used_heap_size: used,
+    total_available_size: available,
+    external_memory: external,
+  } = getHeapStatistics();
+  const needed = Math.min(MEMORY_FACTOR * snapshotBytes, used + external + 2 * snapshotBytes);
+  return needed < Math.min(available, process.availableMemory());
+};
+
+class LocalTester implements SnapshotTester {
+  readonly #machine: SnapshotStateMachine;
+  readonly #groupIdx: number;
+  readonly #objects: NewObjects;
+  /** The snapshot of a new object at the start. If a later new object has another one, it sees the state of the running one. */
+  readonly #initial: Promise<SnapshotDigest | undefined> | undefined;
+  #at: StateContext = { version: 1 };
+  #hash: string | undefined;
+  #fields: readonly Measure[] = [];
+
+  constructor(machine: SnapshotStateMachine, groupIdx: number, objects: NewObjects) {
+    this.#machine = machine;
+    this.#groupIdx = groupIdx;
+    this.#objects = objects;
+    if (objects.obstacle === undefined) this.#initial = this.#snapshotOfNew(UNPAUSED);
+  }
+
+  get obstacle(): string | undefined {
+    return this.#objects.obstacle;
+  }
+
+  async observe(at: StateContext, usesHash: boolean, slices: Slices): Promise<void> {
+    this.#at = at;
+    this.#hash = usesHash ? await this.#hashOf(this.#machine, slices).catch(() => undefined) : undefined;
+    this.#fields = this.#hash === undefined ? measureFields(this.#machine) : [];
+  }
+
+  async test(
+    pieces: AsyncIterable<Uint8Array>,
+    written: WrittenSnapshot,
+    slices: Slices,
+  ): Promise<SnapshotVerdict> {
+    if (this.obstacle !== undefined) return impossible(this.obstacle);
+    if (!hasRoomFor(written.size)) return impossible('the process has no memory for a second state');
+    const [initial, present] = [await this.#initial, await this.#snapshotOfNew(slices)];
+    if (initial === undefined || present === undefined) return impossible('a new object gives no snapshot');
+    // A load would put the state of the checkpoint into whatever the two objects share.
+    if (present.sha256 !== initial.sha256)
+      return impossible('new objects give different snapshots, so they may share state with the running one');
+    const made = this.#objects.make();
+    if (written.sha256 === initial.sha256 && (await this.#isLikeRunning(made, slices)))
+      return { kind: 'empty' };
+    const verdict = await this.#load(made, pieces, written, slices).catch(
+      (error: unknown): SnapshotVerdict =>
+        this.#objects.hasLateField
+          ? impossible('its load throws in a new object, which lacks a field that was set after the start')
+          : {
+              kind: 'failed',
+              why: 'a new object throws when it loads the snapshot, or right afterwards',
+              thrown: String(error),
+            },
+    );
+    if (verdict.kind === 'failed' && this.#objects.hasUsedStub)
+      return impossible('its snapshots need a function or an object that Gaios cannot copy');
+    return verdict.kind === 'passed' && written.sha256 === initial.sha256 ? { kind: 'empty' } : verdict;
+  }
+
+  async #isLikeRunning(made: SnapshotStateMachine, slices: Slices): Promise<boolean> {
+    if (this.#hash !== undefined)
+      return this.#hash === (await this.#hashOf(made, slices).catch(() => undefined));
+    return !lacking(this.#fields, [], made).some(({ isMapOrSet }) => isMapOrSet);
+  }
+
+  /** Rejects with what the new object throws. */
+  async #load(
+    made: SnapshotStateMachine,
+    pieces: AsyncIterable<Uint8Array>,
+    { instanceId, size, sha256 }: WrittenSnapshot,
+    slices: Slices,
+  ): Promise<SnapshotVerdict> {
+    const initial = measureFields(made);
+    await loadSnapshot(made, pieces, { groupIdx: this.#groupIdx, instanceId, size, slices, at: this.#at });
+    if (this.#hash !== undefined) {
+      if (this.#hash === (await this.#hashOf(made, slices))) return { kind: 'passed', uncompared: [] };
+      return { kind: 'failed', why: 'a new object that has loaded the snapshot has another stateHash' };
+    }
+    const measures = lacking(this.#fields, initial, made);
+    if (measures.length === 0) return { kind: 'passed', uncompared: [] };
+    const watch = new FieldWatch(made, measures);
+    const again = await this.#snapshotOf(made, this.#at, slices);
+    const lost = again.sha256 === sha256 ? undefined : watch.readField(again.size < size);
+    const field = watch.stringified ?? lost;
+    if (field === undefined)
+      return { kind: 'passed', uncompared: [...new Set(measures.map(({ path }) => path[0]!))] };
+    const cause =
+      watch.stringified === undefined ? '' : ', since JSON.stringify writes no entries of a Map or Set';
+    const why = `a new object that has loaded the snapshot lacks data in the field \`${printable(field)}\`${cause} (if that data is no state, add a stateHash without it)`;
+    return { kind: 'failed', why };
+  }
+
+  /** Undefined if the machine has no hash, or returns none. */
+  async #hashOf(machine: SnapshotStateMachine, slices: Slices): Promise<string | undefined> {
+    const hash: unknown = await machine.stateHash?.(this.#groupIdx, slices, this.#at);
+    if (typeof hash === 'string') return Buffer.from(hash).toString('hex');
+    return ArrayBuffer.isView(hash)
+      ? Buffer.from(hash.buffer, hash.byteOffset, hash.byteLength).toString('hex')
+      : undefined;
+  }
+
+  /** Never rejects. */
+  async #snapshotOfNew(slices: Slices): Promise<SnapshotDigest | undefined> {
+    try {
+      return await this.#snapshotOf(this.#objects.make(), { version: versionOf(this.#machine) }, slices);
+    } catch {
+      return undefined;
+    }
+  }
+
+  async #snapshotOf(
+    machine: SnapshotStateMachine,
+    at: StateContext,
+    slices: Slices,
+  ): Promise<SnapshotDigest> {
+    const hash = createHash('sha256');
+    let size = 0;
+    for await (const piece of checkSnapshot(machine.beginSnapshot(this.#groupIdx, slices, at)).bytes) {
+      hash.update(checkPiece(piece));
+      size += piece.length;
+    }
+    return { size, sha256: hash.digest('hex') };
+  }
+}

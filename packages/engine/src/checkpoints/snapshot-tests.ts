@@ -1,0 +1,173 @@
+/**
+ * Tests the first snapshot that this process makes of each version of a `SnapshotStateMachine`, before its checkpoint enters
+ * the store. A checkpoint whose snapshot fails is discarded. So no start loads it, no peer or backup gets it, and the log stays.
+ */
+
+import {
+  snapshotTesterOf,
+  type SnapshotTest,
+  type SnapshotTester,
+  type SnapshotVerdict,
+  type WrittenSnapshot,
+} from '@gaios/checkpoint/internal';
+import { GaiosError, type Slices, type StateContext, type StateMachine } from '@gaios/sm-base';
+import { classInWords } from '../api/machine-results.ts';
+import { waitUntil } from '../util/sleep.ts';
+import { limited } from '../util/with-timeout.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+
+/**
+ * The group waits for a test for this long, so that a small snapshot is loaded while it still is the present state. A load
+ * that also updates something outside its object then does no harm. A large snapshot is tested while operations go on.
+ */
+const HOLD_MS = 500;
+/** The hash of the running object is given up after this share of `executeSilenceMs`, since the group waits for it. */
+const HASH_SHARE = 1 / 4;
+/** A test is given up if it has made no progress for this many times `executeSilenceMs`. */
+const SILENCES_MAX = 30;
+
+interface Tested {
+  readonly tester: SnapshotTester;
+  /** The version that needs no further test. */
+  doneAt?: number;
+  /** Why the last test has failed, for the status. */
+  failure?: string | undefined;
+}
+
+export class SnapshotTests {
+  readonly #shared: CheckpointShared;
+  readonly #group: CheckpointedGroup;
+  readonly #machines = new Map<StateMachine, Tested | undefined>();
+
+  constructor(shared: CheckpointShared, group: CheckpointedGroup) {
+    this.#shared = shared;
+    this.#group = group;
+  }
+
+  /** Lines for the status. */
+  get notices(): string[] {
+    return [...this.#machines.values()].flatMap((each) => each?.failure ?? []);
+  }
+
+  /** Call when the group has new machines, before they execute or load anything. */
+  noteMachines(): void {
+    const { machines, groupIdx } = this.#group;
+    for (const machine of machines.users()) {
+      if (this.#machines.has(machine)) continue;
+      const tester = snapshotTesterOf(machine, groupIdx);
+      this.#machines.set(machine, tester && { tester });
+    }
+  }
+
+  /** Call when a snapshot begins. `slices` are those of its checkpoint. Returns undefined if it needs no test. */
+  begin(machine: StateMachine, at: StateContext, slices: Slices): SnapshotTest | undefined {
+    const { executor, condition } = this.#group;
+    const tested = this.#machines.get(machine);
+    // The checkpoint of a replica that was stopped only keeps its state for the operator.
+    if (tested === undefined || tested.doneAt === at.version || condition.now.kind !== 'trusted')
+      return undefined;
+    const { tester } = tested;
+    const conclude = (verdict: SnapshotVerdict): void => this.#conclude(machine, tested, at, verdict);
+    if (tester.obstacle !== undefined) return void conclude({ kind: 'impossible', why: tester.obstacle });
+    const work = executor.beginWork();
+    work.slices().hold();
+    const observed = this.#observe(machine, tester, at, slices);
+    const release = (): void => {
+      timer.cancel();
+      const end = (): void => work.end();
+      observed.then(end, end);
+    };
+    const timer = this.#shared.clock.setTimer(HOLD_MS, release);
+    observed.catch(() => {});
+    const aborter = new AbortController();
+    const run: SnapshotTest['run'] = async (pieces, written) => {
+      const test = (): Promise<SnapshotVerdict> =>
+        this.#test(tester, pieces, written, slices, aborter.signal);
+      conclude(await observed.then(() => this.#shared.examiners.take(test)).finally(release));
+    };
+    return { run, abort: () => (aborter.abort(), release()) };
+  }
+
+  async #observe(
+    machine: StateMachine,
+    tester: SnapshotTester,
+    at: StateContext,
+    slices: Slices,
+  ): Promise<void> {
+    const { clock, silenceMs } = this.#shared;
+    const { executor, audit } = this.#group;
+    // A hash never overlaps with a query.
+    await waitUntil(clock, () => this.#group.isStopped || !executor.isAnswering, Infinity);
+    const endMs = clock.monotonicMs() + HASH_SHARE * silenceMs;
+    const pause = (): Promise<void> | undefined => {
+      if (clock.monotonicMs() > endMs) throw new GaiosError('ABORTED');
+      return slices.pause();
+    };
+    await tester.observe(at, audit.comparison.mayHash(machine.smId), { pause, hold: () => () => {} });
+  }
+
+  /** Rejects if the checkpoint is aborted, or its file cannot be read. Neither says anything about the class. */
+  async #test(
+    tester: SnapshotTester,
+    pieces: AsyncIterable<Uint8Array>,
+    written: WrittenSnapshot,
+    slices: Slices,
+    signal: AbortSignal,
+  ): Promise<SnapshotVerdict> {
+    const { clock, silenceMs } = this.#shared;
+    const timeoutMs = SILENCES_MAX * silenceMs;
+    let heardMs = clock.monotonicMs();
+    let failure: { readonly error: unknown } | undefined;
+    const pause = (): Promise<void> | undefined => ((heardMs = clock.monotonicMs()), slices.pause());
+    async function* paced(): AsyncGenerator<Uint8Array> {
+      try {
+        for await (const piece of pieces) {
+          await pause();
+          yield piece;
+        }
+      } catch (error) {
+        failure = { error };
+        throw error;
+      }
+    }
+    if (signal.aborted) throw new GaiosError('ABORTED');
+    const moreMs = (): number => heardMs + timeoutMs - clock.monotonicMs();
+    const testing = tester.test(paced(), written, { pause, hold: () => () => {} });
+    const verdict = await limited(clock, testing, { timeoutMs, signal, moreMs, facts: {} }).catch(
+      (error: unknown): SnapshotVerdict => {
+        if (error instanceof GaiosError && error.code === 'TIMEOUT')
+          return { kind: 'impossible', why: 'its load does not end in a new object' };
+        throw error;
+      },
+    );
+    if (failure !== undefined) throw failure.error;
+    return verdict;
+  }
+
+  /** @throws GaiosError CHECKPOINT_FAILED */
+  #conclude(
+    machine: StateMachine,
+    tested: Tested,
+    { version }: StateContext,
+    verdict: SnapshotVerdict,
+  ): void {
+    const { telemetry } = this.#shared;
+    const facts = { groupIdx: this.#group.groupIdx, smId: machine.smId };
+    const subject = `the snapshot of ${classInWords(machine)}`;
+    tested.failure = undefined;
+    if (verdict.kind === 'failed') {
+      tested.failure =
+        `group ${facts.groupIdx} makes no checkpoint and keeps its log, because ${subject} is wrong: ${verdict.why}. ` +
+        'Correct `beginSnapshot`, `loadSnapshot` or `stateHash`, and restart the node before the log fills the disk';
+      throw new GaiosError('CHECKPOINT_FAILED', tested.failure, { facts, cause: verdict.thrown });
+    }
+    if (verdict.kind === 'empty') return;
+    tested.doneAt = version;
+    if (verdict.kind === 'impossible')
+      telemetry.log('info', `${subject} is not tested, because ${verdict.why}`, facts);
+    else if (verdict.uncompared.length > 0) {
+      const detail = `${subject} does not restore some fields. If they are state, they are lost at a restart: save them, and add a stateHash`;
+      telemetry.log('info', detail, { ...facts, fields: verdict.uncompared });
+    }
+  }
+}

@@ -1,0 +1,285 @@
+/** The test of a snapshot in a new object: whom it refuses, and whom it must leave alone. */
+
+import { EventEmitter } from 'node:events';
+import { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { SnapshotStateMachine } from '@gaios/sm-base';
+import { TestCluster } from '@gaios/testkit/cluster';
+
+let cluster: TestCluster;
+afterEach(() => cluster.close());
+
+const snapshotOf = (state) => ({ bytes: Readable.from([Buffer.from(JSON.stringify(state))]), abort() {} });
+
+class Orders extends SnapshotStateMachine {
+  smId = 1;
+  orders = [];
+  nextId = 1;
+  execute() {
+    return this.orders.push(this.nextId++);
+  }
+  query() {
+    return this.orders;
+  }
+  beginSnapshot() {
+    return snapshotOf([this.orders, this.nextId]);
+  }
+  async loadSnapshot(_, bytes) {
+    [this.orders, this.nextId] = await json(bytes);
+  }
+}
+
+class Hashed extends Orders {
+  stateHash() {
+    return JSON.stringify([this.orders, this.nextId]);
+  }
+}
+
+class Forgets extends Hashed {
+  async loadSnapshot(_, bytes) {
+    [this.orders] = await json(bytes);
+  }
+}
+
+const start = async (make, options = {}) => {
+  cluster = await TestCluster.start({ voters: 1, stateMachines: (groupIdx) => [make(groupIdx)], ...options });
+};
+const order = (groupIdx = 0) => cluster.complete(cluster.node(1).propose(groupIdx, Uint8Array.of(1), 1));
+const checkpoint = (groupIdx = 0) => cluster.complete(cluster.node(1).checkpoint(groupIdx));
+const orders = async () => (await cluster.complete(cluster.node(1).read(0, 1))).result;
+const restart = async (make) => {
+  await cluster.stop(1);
+  await cluster.complete(cluster.boot(1, { stateMachines: () => [make()] }));
+};
+
+describe('a wrong snapshot', () => {
+  class DropsLast extends Orders {
+    async loadSnapshot(groupIdx, bytes) {
+      await super.loadSnapshot(groupIdx, bytes);
+      this.orders.pop();
+    }
+  }
+  class Throws extends Orders {
+    loadSnapshot() {
+      throw new Error('a secret');
+    }
+  }
+  class Stringifies extends Orders {
+    names = new Map();
+    execute() {
+      this.names.set(this.nextId, true);
+      return super.execute();
+    }
+    beginSnapshot() {
+      return snapshotOf([this.orders, this.nextId, this.names]);
+    }
+  }
+  class Private extends Hashed {
+    #total = 0;
+    execute() {
+      this.#total++;
+      return super.execute();
+    }
+    stateHash() {
+      return `${this.#total}`;
+    }
+  }
+  class WithArguments extends Forgets {
+    constructor(name, onChange) {
+      super();
+      this.name = name.toUpperCase();
+      this.onChange = onChange;
+    }
+  }
+  const only = new Forgets();
+
+  test.each([
+    ['forgets a field', () => new Forgets(), 'another stateHash'],
+    ['forgets a private field', () => new Private(), 'another stateHash'],
+    ['has a constructor with arguments', () => new WithArguments('a', () => {}), 'another stateHash'],
+    ['is the only object', () => only, 'another stateHash'],
+    ['drops a record without a hash', () => new DropsLast(), 'the field `orders`'],
+    ['gives a Map to JSON.stringify', () => new Stringifies(), 'the field `names`'],
+    ['throws', () => new Throws(), 'throws when it loads'],
+  ])('that %s loses nothing, and the advice works', async (_, make, why) => {
+    await start(make);
+    await order();
+    await order();
+    await expect(checkpoint()).rejects.toThrow(why);
+    await order();
+    const { notices, groups } = cluster.node(1).status();
+    expect(notices).toEqual([expect.stringContaining('Correct `beginSnapshot`')]);
+    expect(notices[0]).not.toContain('secret');
+    expect(groups[0].checkpoints.stored).toEqual([]);
+    await restart(() => new Hashed());
+    await checkpoint();
+    await restart(() => new Hashed());
+    await order();
+    expect([await orders(), cluster.node(1).status().notices]).toEqual([[1, 2, 3, 4], []]);
+  });
+
+  test('is found after a first checkpoint of an empty state', async () => {
+    class Skips extends Forgets {
+      execute([isOrder]) {
+        return isOrder === 1 && super.execute();
+      }
+    }
+    await start(() => new Skips());
+    await cluster.complete(cluster.node(1).propose(0, Uint8Array.of(0), 1));
+    await checkpoint();
+    await order();
+    await expect(checkpoint()).rejects.toThrow('another stateHash');
+  });
+
+  test('keeps the log of all replicas, which go on serving', async () => {
+    const tuning = { checkpointEveryInstances: 10, holdLogCount: 5, cleanSettleMs: 0 };
+    await start(() => new Forgets(), { voters: 3, node: { tuning } });
+    for (let count = 0; count < 30; count++) await order();
+    await cluster.advance(60_000);
+    for (const node of cluster.nodes)
+      expect([node.status().groups[0].checkpoints.stored, node.readiness().ready]).toEqual([[], true]);
+  });
+});
+
+describe('a correct program', () => {
+  const works = async (make) => {
+    await start(make);
+    await order();
+    await checkpoint();
+    await order();
+    expect([await orders(), cluster.node(1).status().notices]).toEqual([[1, 2], []]);
+  };
+
+  test('may have caches, counters and listeners in public fields', async () => {
+    const heard = [];
+    class Busy extends Orders {
+      cache = new Map();
+      executed = 0;
+      snapshots = 0;
+      events = new EventEmitter();
+      execute() {
+        this.cache.set(++this.executed, true);
+        return super.execute();
+      }
+      beginSnapshot() {
+        this.snapshots++;
+        return super.beginSnapshot();
+      }
+      async loadSnapshot(groupIdx, bytes) {
+        await super.loadSnapshot(groupIdx, bytes);
+        this.cache.clear();
+        this.events.emit('loaded');
+      }
+    }
+    await works(() => {
+      const machine = new Busy();
+      machine.events.on('loaded', () => heard.push('loaded'));
+      return machine;
+    });
+    expect(heard).toEqual([]);
+  });
+
+  test.each([false, true])(
+    'has its factory and constructor called once, with private members: %s',
+    async (isPrivate) => {
+      const made = [];
+      class Public extends Hashed {
+        constructor() {
+          super();
+          made.push(this);
+        }
+      }
+      class Private extends Public {
+        #secret = 1;
+        query() {
+          return this.#secret && this.orders;
+        }
+      }
+      await works(() => new (isPrivate ? Private : Public)());
+      expect(made.map((each) => each.orders)).toEqual([[1, 2]]);
+    },
+  );
+
+  test('may be given its decoder, also after the start', async () => {
+    class Decodes extends Hashed {
+      async loadSnapshot(_, bytes) {
+        [this.orders, this.nextId] = await this.decode(bytes);
+      }
+    }
+    await works(() => Object.assign(new Decodes(), { decode: json }));
+    await cluster.close();
+    const late = new Decodes();
+    await start(() => late);
+    late.decode = json;
+    await order();
+    await checkpoint();
+  });
+
+  test('may keep its state outside the object, which is then never loaded', async () => {
+    const state = [];
+    let loads = 0;
+    class Outside extends Orders {
+      execute() {
+        return state.push(state.length + 1);
+      }
+      query() {
+        return state;
+      }
+      beginSnapshot() {
+        return snapshotOf(state);
+      }
+      loadSnapshot() {
+        loads++;
+      }
+    }
+    await works(() => new Outside());
+    expect(loads).toBe(0);
+  });
+
+  test('may have one object for all groups', async () => {
+    class PerGroup extends SnapshotStateMachine {
+      static statePerGroup = true;
+      smId = 1;
+      counts = new Map();
+      execute(_, { groupIdx }) {
+        return this.counts.set(groupIdx, (this.counts.get(groupIdx) ?? 0) + 1).get(groupIdx);
+      }
+      beginSnapshot(groupIdx) {
+        return snapshotOf(this.counts.get(groupIdx) ?? 0);
+      }
+      async loadSnapshot(groupIdx, bytes) {
+        this.counts.set(groupIdx, await json(bytes));
+      }
+    }
+    const shared = new PerGroup();
+    await start(() => shared, { groupCount: 2 });
+    for (const groupIdx of [0, 1, 1]) await order(groupIdx);
+    for (const groupIdx of [0, 1]) await checkpoint(groupIdx);
+    expect([(await order(0)).result, (await order(1)).result]).toEqual([2, 3]);
+  });
+
+  test('serves during a slow load, which runs once and not at a start', async () => {
+    let loads = 0;
+    class Slow extends Hashed {
+      async loadSnapshot(groupIdx, bytes) {
+        loads++;
+        await super.loadSnapshot(groupIdx, bytes);
+        await new Promise((resolve) => cluster.clock.setTimer(8_000, resolve));
+      }
+    }
+    await start(() => new Slow());
+    await order();
+    await restart(() => new Slow());
+    await cluster.advance(1_000);
+    expect(loads).toBe(0);
+    const made = cluster.node(1).checkpoint(0, { timeoutMs: 60_000 });
+    await cluster.advance(100);
+    const fromMs = cluster.clock.monotonicMs();
+    await order();
+    expect(cluster.clock.monotonicMs() - fromMs).toBeLessThan(600);
+    await cluster.complete(made);
+    await checkpoint();
+    expect([loads, await orders()]).toEqual([1, [1, 2]]);
+  });
+});
