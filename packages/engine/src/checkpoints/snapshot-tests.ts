@@ -117,6 +117,7 @@ export class SnapshotTests {
     const { clock, silenceMs } = this.#shared;
     const timeoutMs = SILENCES_MAX * silenceMs;
     let heardMs = clock.monotonicMs();
+    let isOver = false;
     let failure: { readonly error: unknown } | undefined;
     const pause = (): Promise<void> | undefined => ((heardMs = clock.monotonicMs()), slices.pause());
     async function* paced(): AsyncGenerator<Uint8Array> {
@@ -126,6 +127,8 @@ export class SnapshotTests {
           yield piece;
         }
       } catch (error) {
+        // A load that was not awaited may still be reading. Its rejection would be unhandled, and end the process.
+        if (isOver) await new Promise(() => {});
         failure = { error };
         throw error;
       }
@@ -140,6 +143,7 @@ export class SnapshotTests {
         throw error;
       },
     );
+    isOver = true;
     if (failure !== undefined) throw failure.error;
     return verdict;
   }

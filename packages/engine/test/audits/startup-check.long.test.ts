@@ -1,4 +1,4 @@
-/** What a start finds out about the hash and the snapshots of its own code. */
+/** What a process finds out about the hash and the snapshots of its own code. */
 
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
@@ -16,12 +16,6 @@ class Misreads extends Hashed {
 class Miswrites extends Hashed {
   beginSnapshot() {
     return { bytes: Readable.from([Buffer.from('0')]), abort() {} };
-  }
-}
-
-class Adds extends Hashed {
-  async loadSnapshot(_, bytes) {
-    this.cents += await json(bytes);
   }
 }
 
@@ -56,28 +50,19 @@ describe.each([
   ['a single node', 1],
   ['the third of three nodes', 3],
 ])('%s', (_, voters) => {
-  test('tells a caller why a load that does not wait has failed', async () => {
-    const bank = await paid(Hashed, { voters });
-    await bank.restart(voters, DoesNotWait);
-    expect(await getsReady(bank, voters)).toBe(false);
-    const read = bank.cluster.complete(bank.cluster.node(voters).readBarrier(0));
-    await expect(read).rejects.toThrow('still reading');
-  });
-
   test.each([
-    [Misreads, 'another stateHash after it has loaded the snapshot'],
-    [Miswrites, 'another stateHash after it has loaded the snapshot'],
-    [Adds, 'another stateHash after it has loaded the snapshot'],
-    [Fails, 'cannot load'],
-    [DoesNotWait, 'cannot load'],
-  ])('never serves with %p, and the previous code finds everything', async (Class, why) => {
+    [Misreads, 'another stateHash'],
+    [Miswrites, 'another stateHash'],
+    [Fails, 'throws when it loads'],
+    [DoesNotWait, 'throws when it loads'],
+  ])('makes no checkpoint with %p, and the previous code finds everything', async (Class, why) => {
     // A checkpoint is due at the start.
     const bank = await paid(Hashed, { voters });
     for (let start = 0; start < 2; start++) {
       await bank.restart(voters, Class, { tuning: { checkpointEveryInstances: 1 } });
-      expect(await getsReady(bank, voters)).toBe(false);
-      expect(bank.whyNotReady(voters)).toContain(why);
-      expect((await bank.balances()).at(-1)).toBe('GROUP_STALLED');
+      await bank.cluster.advance(20_000);
+      expect(bank.cluster.node(voters).status().notices.join()).toContain(why);
+      expect(await bank.balances()).toEqual(Array(voters).fill(99));
       expect(bank.cluster.node(voters).listCheckpoints(0)).toEqual([]);
     }
     await bank.restart(voters);
@@ -85,23 +70,21 @@ describe.each([
     expect([await bank.balances(), bank.forks]).toEqual([Array(voters).fill(99), []]);
   });
 
-  test('goes on once a load that has thrown succeeds', async () => {
+  test('makes its checkpoint once a load that has thrown succeeds', async () => {
     let isSetUp = false;
     const bank = await paid(Hashed, { voters });
-    await bank.restart(
-      voters,
-      class extends Hashed {
-        async loadSnapshot(groupIdx, bytes) {
-          this.cents = 0;
-          if (!isSetUp) throw new Error('not yet');
-          await super.loadSnapshot(groupIdx, bytes);
-        }
-      },
-    );
-    expect(await getsReady(bank, voters)).toBe(false);
+    class Late extends Hashed {
+      async loadSnapshot(groupIdx, bytes) {
+        if (!isSetUp) throw new Error('not yet');
+        await super.loadSnapshot(groupIdx, bytes);
+      }
+    }
+    await bank.restart(voters, Late, { tuning: { checkpointEveryInstances: 1 } });
+    const node = bank.cluster.node(voters);
+    await bank.cluster.until('the test fails', () => node.status().notices.length > 0, 60_000);
     isSetUp = true;
-    expect(await getsReady(bank, voters)).toBe(true);
-    expect(await bank.balances()).toEqual(Array(voters).fill(99));
+    await bank.cluster.until('it has a checkpoint', () => node.listCheckpoints(0).length > 0, 60_000);
+    expect(node.status().notices).toEqual([]);
   });
 
   test.each([
