@@ -95,7 +95,7 @@ test.each([
   [-1, 'after'],
   [1, 'before'],
 ])('a load that returns %s %s reading stalls until it succeeds', async (result, when) => {
-  let fails = true;
+  let fails = false;
   class Ported extends Countdown {
     async loadSnapshot(_, bytes) {
       if (fails && when === 'after') await json(bytes);
@@ -107,6 +107,7 @@ test.each([
   await start({ voters: 1, stateMachines: () => [new Ported()] });
   await propose(1, 0);
   await cluster.complete(cluster.node(1).checkpoint(0));
+  fails = true;
   await cluster.restart(1);
   await cluster.advance(5_000);
   await expect(propose(1, 0)).rejects.toThrow(`returned ${result}, which reports a failure`);

@@ -20,6 +20,10 @@ type Class = new (...given: unknown[]) => SnapshotStateMachine;
 const isObject = (value: unknown): value is object =>
   typeof value === 'function' || (typeof value === 'object' && value !== null);
 
+/** Runs no getter, and takes null for undefined. */
+const fieldOf = (owner: unknown, key: PropertyKey): unknown =>
+  isObject(owner) ? (Reflect.getOwnPropertyDescriptor(owner, key)?.value ?? undefined) : undefined;
+
 /** The prototypes of an object, without that of all objects. */
 const prototypesOf = (value: object): object[] => {
   const prototype = Object.getPrototypeOf(value) as object | null;
@@ -141,13 +145,21 @@ export class NewObjects {
     this.obstacle ??= this.#keepFields();
   }
 
-  /** Whether a field that had no value at the start has one now. The program may have set it up after `Node.run`. */
+  /**
+   * Whether the program may have set something up after `Node.run`: a field that had no value at the start has one now, or an
+   * object in a field has gained a function or an instance.
+   */
   get hasLateField(): boolean {
-    const isUnset = (owner: object, key: PropertyKey): boolean =>
-      (Reflect.getOwnPropertyDescriptor(owner, key)?.value ?? undefined) === undefined;
-    return Reflect.ownKeys(this.#machine).some(
-      (key) => isUnset(this.#fields, key) && !isUnset(this.#machine, key),
-    );
+    const isService = (value: unknown): boolean =>
+      isObject(value) && !Array.isArray(value) && prototypesOf(value).length > 0;
+    return Reflect.ownKeys(this.#machine).some((key) => {
+      const [first, present] = [fieldOf(this.#fields, key), fieldOf(this.#machine, key)];
+      if (first === undefined) return present !== undefined;
+      if (!isObject(present) || prototypesOf(present).length > 0) return false;
+      return Object.keys(present).some(
+        (each) => fieldOf(first, each) === undefined && isService(fieldOf(present, each)),
+      );
+    });
   }
 
   /** @throws what the constructor throws */

@@ -163,7 +163,13 @@ describe('a hash that throws', () => {
     await cluster.startAll();
     await cluster.advance(15_000);
     expect(cluster.nodeIds.filter(bank.isReady).length).toBeGreaterThan(voters / 2);
-    expect(cluster.nodes.flatMap((node) => node.status().notices).join()).toContain('throws');
+    // A single node has nobody to compare with, so it takes no hash at its start.
+    expect(
+      cluster.nodes
+        .flatMap((node) => node.status().notices)
+        .join()
+        .includes('throws'),
+    ).toBe(voters > 1);
   });
 });
 

@@ -216,6 +216,20 @@ describe('a correct program', () => {
     await checkpoint();
   });
 
+  test('may fill an object of settings after the start', async () => {
+    class Configured extends Hashed {
+      settings = {};
+      async loadSnapshot(_, bytes) {
+        [this.orders, this.nextId] = await this.settings.decode(bytes);
+      }
+    }
+    const machine = new Configured();
+    await start(() => machine);
+    machine.settings.decode = json;
+    await order();
+    expect(await checkpoint()).toMatchObject({ id: expect.any(String) });
+  });
+
   test('may keep its state outside the object, which is then never loaded', async () => {
     const state = [];
     let loads = 0;

@@ -225,9 +225,10 @@ test('a class with files is rebuilt, and gives no checkpoint of what a throw has
   class Neighbour extends Bank {
     smId = 2;
     beginSnapshot() {
+      const copy = this.stateHash();
       async function* bytes() {
         await thrown;
-        yield Buffer.from('{}');
+        yield copy;
       }
       return { bytes: bytes(), abort() {} };
     }
