@@ -6,13 +6,6 @@ export { loadSnapshot } from './creation/loader.ts';
 export { checkFiles, checkPiece, checkSnapshot } from './creation/machine-results.ts';
 export { asBuffer, valueFor } from './creation/value-type.ts';
 export type { SnapshotTest } from './creation/maker.ts';
-export {
-  SNAPSHOT_TESTER,
-  snapshotTesterOf,
-  type SnapshotTester,
-  type SnapshotVerdict,
-  type WrittenSnapshot,
-} from './creation/snapshot-tester.ts';
 export { impliedHolds, type LogFacts } from './retention/cleaner.ts';
 export { mayDelete, type Proof } from './retention/gate.ts';
 export { binding, heldFrom, HOLDERS, type Cause, type Hold, type Holds } from './retention/holds.ts';

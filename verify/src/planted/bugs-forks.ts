@@ -247,7 +247,7 @@ export const forkBugs = {
   'own-snapshot-not-checked': bug(
     'a checkpoint whose snapshot has failed its test replaces the log',
     [
-      engine('checkpoints/snapshot-tests'),
+      engine('checkpoints/snapshots/snapshot-tests'),
       "throw new GaiosError('CHECKPOINT_FAILED', tested.failure, { facts, cause: verdict.thrown });",
       'return;',
     ],
@@ -256,7 +256,7 @@ export const forkBugs = {
   'snapshot-tested-in-running-object': bug(
     'a snapshot is loaded into the running object, where a forgotten field survives',
     [
-      'packages/checkpoint/src/creation/snapshot-tester.ts',
+      engine('checkpoints/snapshots/snapshot-tester'),
       'const made = this.#objects.make();',
       'const made = this.#machine;',
     ],

@@ -46,8 +46,7 @@ const isOfResults = ({ aspects }: Fork): boolean => Object.keys(aspects).join() 
 const isOfHistory = ({ aspects }: Fork): boolean => HISTORY in aspects;
 
 /** Whether a restart must remember the fork. No round could clear the other ones, and they show again if they are still there. */
-export const isLasting = (fork: Fork): boolean =>
-  !isOfResults(fork) && !isOfHistory(fork);
+export const isLasting = (fork: Fork): boolean => !isOfResults(fork) && !isOfHistory(fork);
 
 /** Says what differs, for example "the replies and state of Wallet (machine 1)". */
 export const subjectOf = ({ smId, name, aspects }: Pick<Fork, 'smId' | 'name' | 'aspects'>): string => {

@@ -213,7 +213,7 @@ describe('a correct program', () => {
     await start(() => late);
     late.decode = json;
     await order();
-    await checkpoint();
+    expect(await checkpoint()).toMatchObject({ id: expect.any(String) });
   });
 
   test('may fill an object of settings after the start', async () => {

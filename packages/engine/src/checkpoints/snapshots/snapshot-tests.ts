@@ -3,18 +3,18 @@
  * the store. A checkpoint whose snapshot fails is discarded. So no start loads it, no peer or backup gets it, and the log stays.
  */
 
+import type { SnapshotTest } from '@gaios/checkpoint/internal';
+import { GaiosError, type Slices, type StateContext, type StateMachine } from '@gaios/sm-base';
+import { classInWords } from '../../api/machine-results.ts';
+import { waitUntil } from '../../util/sleep.ts';
+import { limited } from '../../util/with-timeout.ts';
+import type { CheckpointedGroup, CheckpointShared } from '../types.ts';
 import {
   snapshotTesterOf,
-  type SnapshotTest,
   type SnapshotTester,
   type SnapshotVerdict,
   type WrittenSnapshot,
-} from '@gaios/checkpoint/internal';
-import { GaiosError, type Slices, type StateContext, type StateMachine } from '@gaios/sm-base';
-import { classInWords } from '../api/machine-results.ts';
-import { waitUntil } from '../util/sleep.ts';
-import { limited } from '../util/with-timeout.ts';
-import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+} from './snapshot-tester.ts';
 
 /**
  * The group waits for a test for this long, so that a small snapshot is loaded while it still is the present state. A load
@@ -68,7 +68,10 @@ export class SnapshotTests {
       return undefined;
     const { tester } = tested;
     const conclude = (verdict: SnapshotVerdict): void => this.#conclude(machine, tested, at, verdict);
-    if (tester.obstacle !== undefined) return void conclude({ kind: 'impossible', why: tester.obstacle });
+    if (tester.obstacle !== undefined) {
+      conclude({ kind: 'impossible', why: tester.obstacle });
+      return undefined;
+    }
     const work = executor.beginWork();
     work.slices().hold();
     const observed = this.#observe(machine, tester, at, slices);

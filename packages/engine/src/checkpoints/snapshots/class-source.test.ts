@@ -1,8 +1,9 @@
+import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import { constructsHarmlessly, writesOutside } from './class-source.ts';
 
 /** The compiler of the tests would rewrite a class in this file. */
-const compiled = (source: string): unknown => (0, eval)(`(${source})`);
+const compiled = (source: string): unknown => runInNewContext(`(${source})`);
 
 test.each([
   ['#a = new Map(); b = { c: [] }; run() { start(this); }', true],

@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
+import { checkPiece, checkSnapshot, loadSnapshot } from '@gaios/checkpoint/internal';
 import {
   CONTENTS,
   isSnapshotMachine,
@@ -16,9 +17,7 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { isTyped, versionOf } from '@gaios/sm-base/internal';
-import { loadSnapshot } from './loader.ts';
 import { FieldWatch, lacking, measureFields, type Measure } from './lost-fields.ts';
-import { checkPiece, checkSnapshot } from './machine-results.ts';
 import { NewObjects } from './new-objects.ts';
 
 /** A state takes up to this many times the size of its snapshot in memory. */
