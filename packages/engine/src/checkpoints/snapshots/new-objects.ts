@@ -64,7 +64,7 @@ class Copier {
   #copyObject(value: object): unknown {
     if (typeof value === 'function' || types.isProxy(value)) return this.#stub;
     if (types.isTypedArray(value)) return Uint8Array.prototype.slice.call(value);
-    if (types.isDate(value)) return new Date(value);
+    if (types.isDate(value)) return structuredClone(value);
     const prototypes = prototypesOf(value);
     const collection = Array.isArray(value)
       ? []
