@@ -55,7 +55,9 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'audits/unconfirmed': [],
     'audits/bytes': ['util', 'api', 'audits'],
     membership: ['util', 'api', 'context', 'recovery', 'requests'],
+    'checkpoints/snapshots': ['util', 'api', 'checkpoints'],
     checkpoints: [
+      'checkpoints/snapshots',
       'util',
       'api',
       'adapters',
@@ -125,6 +127,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'audits/unconfirmed',
       'membership',
       'checkpoints',
+      'checkpoints/snapshots',
       'healing',
       'group',
       'directory',
