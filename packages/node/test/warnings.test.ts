@@ -78,11 +78,14 @@ test.each([
   const node = await runAlone({ groupCount: 2, logger, stateMachines: () => [new Thrower()] });
   let attempts = 0;
   node.on('stalled', () => attempts++);
-  for (const groupIdx of [0, 1]) node.propose(groupIdx, Buffer.from('ann\x1b[2J'), 1).catch(() => {});
+  for (const groupIdx of [0, 1])
+    node.propose(groupIdx, Buffer.from('ann\x1b[2J'), 1, { timeoutMs: 1_000 }).catch(() => {});
   await until('several attempts', () => attempts >= 5);
   const detail = expect.stringMatching(/^ {2}Error: cannot parse ann\\\w+\[2J\n +at .*warnings\.test/);
   const warning = [expect.stringMatching(/^group \d cannot execute/), { type: 'GaiosWarning', detail }];
-  expect(emitWarning.mock.calls.filter(([, options]) => options.detail)).toEqual(count === 0 ? [] : [warning]);
+  expect(emitWarning.mock.calls.filter(([, options]) => options.detail)).toEqual(
+    count === 0 ? [] : [warning],
+  );
   expect(JSON.stringify(node.status())).not.toContain('cannot parse');
 });
 
