@@ -5,7 +5,18 @@ import { share } from '../../test/support/share.ts';
 import { drawSlotsScenario, runSlots } from '../src/slots/workload.ts';
 
 test.each([
-  ['slots', share(4, 30), ['move', 'discard', 'missing after unknown', 'backup under faults']],
+  [
+    'slots',
+    share(4, 30),
+    [
+      'move',
+      'discard',
+      'second copy',
+      'release of an empty slot',
+      'missing after unknown',
+      'backup under faults',
+    ],
+  ],
   ['sqlite-slots', share(1, 6), ['move']],
 ] as const)(
   '%s: under the faults of nodes and of clients, while replicas move',

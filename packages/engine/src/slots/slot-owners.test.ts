@@ -11,6 +11,7 @@ const ownersIn = (...rows: string[]) => {
       epoch: Number(epoch),
       peer: Number(peer),
       isCopied: !!copied,
+      isEarly: copied === 'early' || undefined,
       firstGroup: 0,
     } as SlotRow;
     return [groupIdx, new Map(text === '' ? [] : [[1, new Map([[0, row]])]])] as const;
@@ -22,6 +23,8 @@ test.each([
   ['', 'arriving 0 0'],
   ['leaving 0 1', 'arriving 0 0 copied'],
   ['dropping 1 1', 'arriving 0 0 copied'],
+  ['', 'arriving 0 0 early'],
+  ['dropping 1 1 early', 'arriving 0 0 early'],
   ['gone 1 1', 'owned 1 1'],
   ['owned 1 0', 'dropping 0 0'],
   ['gone 1 1', 'gone 2 2', 'owned 2 2'],
@@ -39,5 +42,7 @@ test.each([
   ],
   [['gone 1 1', ''], []],
   [['dropping 1 1', 'arriving 0 0'], []],
+  // The slot was released for its second copy, so the early one lacks a value.
+  [['dropping 1 1', 'arriving 0 0 early'], []],
   [['gone 1 1', '', 'owned 2 2'], [2]],
 ])('%j is a conflict with the owners %j', (rows, owners) => expect(ownersIn(...rows)).toEqual(owners));

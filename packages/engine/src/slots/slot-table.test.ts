@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { fateOf } from '../execution/restore.ts';
 import { ReplayState } from '../execution/replay-state.ts';
 import {
+  afterValue,
   decodeSlots,
   encodeSlots,
   NO_SLOTS,
@@ -25,6 +26,26 @@ test('a step takes effect once, not before its cause, and an import only under i
   expect(take(table, { revision: 1, version: 1 }, 150, 'import')).toBeUndefined();
   expect(take(table, { revision: 1 }, 150, 'import')).toBeDefined();
   expect(decodeSlots(encodeSlots(table))).toEqual(table);
+});
+
+test('each row of a step with several rows takes effect by itself', () => {
+  const rows = [6, 7, 8].map((slot) => [slot, { ...ROW, atMs: slot === 8 ? 151 : 100 }] as const);
+  const before = take(NO_SLOTS, { epoch: 5 }, 150)!;
+  const taken = takeStep(before, stepEntry({ smId: 1, rows }).payload, 150, () => 2)!;
+  expect(Array.from(taken.table.get(1)!, ([slot, { epoch }]) => [slot, epoch])).toEqual([
+    [7, 5],
+    [6, 0],
+  ]);
+  expect(taken.step).toBeUndefined();
+});
+
+test('only the first value during an early copy changes the row, and then no release can follow', () => {
+  const plain = take(NO_SLOTS, { state: 'owned' }, 150)!;
+  expect(afterValue(plain, 1, 7, 160)).toBe(plain);
+  const touched = afterValue(take(NO_SLOTS, { state: 'owned', copier: 2 }, 150)!, 1, 7, 160);
+  expect(touched.get(1)?.get(7)).toMatchObject({ state: 'owned', isTouched: true, revision: 2 });
+  expect(afterValue(touched, 1, 7, 170)).toBe(touched);
+  expect(take(touched, { state: 'dropping', revision: 1 }, 170)).toBeUndefined();
 });
 
 test('a checkpoint does not prove that a proposal has run, since its slot may have refused it', () => {

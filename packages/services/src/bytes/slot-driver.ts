@@ -29,6 +29,7 @@ const STEP_MS = { min: 2_000, max: 60_000 };
 const WAIT_MS = { min: 20, idle: 100, max: 500 };
 /** A follower makes a thaw or an activation that is overdue by this time, ms. Callers wait for both, and the leader's replica may be slow. */
 const OVERDUE_MS = 1_000;
+const PAUSE_SHARE_MIN = 0.2;
 /** A step that has failed for this long is a problem for the operator. */
 const TROUBLE_MS = 5_000;
 /** The least time between two warnings about one group. */
@@ -78,6 +79,13 @@ type Attempt = MachineAt & {
   readonly ageMs: number;
   readonly options: AttemptOptions;
 };
+
+/**
+ * The pause counts from the agreed time of the freeze, whoever has led since. The replica's own clock helps if that time is ahead.
+ * A replica that has just learned of the freeze waits for a share of the pause, so that a restarted cluster can finish its move.
+ */
+const isPauseOver = ({ group, ageMs }: Attempt, { atMs, pauseMs = 0 }: SlotRow): boolean =>
+  ageMs >= pauseMs || (ageMs >= PAUSE_SHARE_MIN * pauseMs && group.timestamps.presentMs() >= atMs + pauseMs);
 
 const add = <Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void =>
   void (lists.get(key)?.push(value) ?? lists.set(key, [value]));
@@ -222,8 +230,7 @@ export class SlotDriver {
     }
     if (row.state === 'arriving') return this.#receive(attempt, tasks);
     if (row.state === 'dropping') await this.#drop(attempt, tasks[0]!);
-    // The pause counts from the freeze, whoever has led since. The replica's own clock helps if the agreed time is ahead.
-    else if (Math.max(ageMs, group.timestamps.presentMs() - row.atMs) >= pauseMs)
+    else if (isPauseOver(attempt, row))
       await this.#groups.step({ groupIdx, smId, slot: work.slot }, { row: thawed(groupIdx, row) }, options);
     return WAIT_MS.min;
   }

@@ -44,15 +44,16 @@ test.each([
 test("a follower activates a released slot if the destination's leader does not", async () => {
   shards = await ShardsCluster.start();
   const step = Reflect.get(SlotGroups.prototype, 'step');
-  let hanging: SlotGroups | undefined;
+  const drivers: SlotGroups[] = [];
   const spy = jest.spyOn(SlotGroups.prototype, 'step').mockImplementation(function (at, given, options) {
     const isActivation = at.groupIdx === 2 && given.row.state === 'owned';
-    return isActivation && this === (hanging ??= this)
+    if (isActivation) drivers.push(this);
+    return isActivation && this === drivers[0]
       ? later(600_000, undefined)
       : step.call(this, at, given, options);
   });
   await shards.complete(shards.move(2, { timeoutMs: 4_000 })).finally(() => spy.mockRestore());
-  expect(hanging).toBeDefined();
+  expect(new Set(drivers).size).toBeGreaterThan(1);
   expect(await shards.complete(shards.handle(KEY).propose(valueOf(KEY, 2)))).toBe(2);
 });
 
