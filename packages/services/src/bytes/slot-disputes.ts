@@ -52,6 +52,12 @@ export class SlotDisputes {
     });
   }
 
+  /** Whether a comparison has told this group not to serve the slot. */
+  isDisputedIn(groupIdx: number, smId: number, slot: number): boolean {
+    const disputed = this.#context.directory.entryOf(groupIdx)?.compared?.disputed ?? [];
+    return disputed.some((each) => each[0] === smId && each[1] === slot);
+  }
+
   /** False if that is not known yet. @throws GaiosError SLOT_CONFLICT */
   #admits(group: ServedGroup, smId: number, slot: number | undefined): boolean {
     const [{ directory, groups }, { groupIdx }] = [this.#context, group];
