@@ -29,7 +29,7 @@ export const API_PAGES = [
             ),
           },
           ...words(
-            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey ScanOptions SlotResult SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions SlotMove SlotReport SlotConflict',
+            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey ScanOptions SlotResult SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions LeftSlot SlotMove SlotReport SlotConflict',
           ),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],

@@ -64,6 +64,17 @@ export class TooOldError extends CliError {
   }
 }
 
+/** A request has ended without its result, because of Ctrl-C or a lost connection. */
+export class CutOffError extends CliError {
+  /** The message without its advice, for a command that has better advice. */
+  readonly what: string;
+
+  constructor(what: string, cause: unknown) {
+    super(`${what}. Check the state with \`gaios status\`, and repeat the command`, { cause });
+    this.what = what;
+  }
+}
+
 export const usageError = (message: string, cause?: unknown): CliError =>
   new CliError(message, { exit: 'usage', cause });
 

@@ -95,6 +95,37 @@ const checkRepairedOwner = async (cluster: TestCluster): Promise<void> => {
   expectEqual('the owners after the repair', owners, [[1, 2]]);
 };
 
+/** Node 3 loses the answer to a value that group 1 has executed. Then the slot moves, and group 1 dies with its only node. */
+const checkValueInDoubt = (): Promise<void> => {
+  const key = KEYS.find((each) => slotOf(each) === 1)!;
+  let onValue: (() => void) | undefined;
+  class Observed extends Lists {
+    override execute(value: Uint8Array, context: ExecuteContext): string | Promise<string> {
+      onValue?.();
+      onValue = undefined;
+      return super.execute(value, context);
+    }
+  }
+  return onCluster(
+    { learners: 1, groupCount: GROUPS, stateMachines: () => [new Observed()] },
+    async (cluster) => {
+      const [node, patient] = [cluster.node(1), { timeoutMs: 30_000 }];
+      const members = [{ nodeId: 4, address: cluster.addressOf(4), role: 'voter' }] as const;
+      await cluster.complete(node.changeMembership(1, members, patient));
+      await cluster.advance(3_000);
+      const handle = cluster.node(3).stateMachine(LISTS, { key });
+      onValue = () => cluster.partition([[3], [1, 2, 4]]);
+      const inDoubt = handle.propose(encode(key, 'id'), patient).catch(() => {});
+      await cluster.advance(3_000);
+      await cluster.complete(node.moveSlot(LISTS, 1, 0, patient));
+      cluster.crash(4);
+      cluster.heal();
+      await cluster.complete(inDoubt);
+      expectEqual('the list at the next owner', await cluster.complete(handle.read(key)), 'id,');
+    },
+  );
+};
+
 /** A replica that exports other lists than it was given, as after a fault of its memory. */
 class Spoilable extends Lists {
   isWrong = false;
@@ -106,6 +137,7 @@ class Spoilable extends Lists {
 }
 
 export const slotProbes = {
+  valueInDoubt: checkValueInDoubt,
   repairedOwner: (): Promise<void> =>
     onCluster({ learners: 1, groupCount: GROUPS, stateMachines: () => [new Lists()] }, checkRepairedOwner),
   returnedSlot: (): Promise<void> =>

@@ -1,15 +1,15 @@
 /** `gaios slots`: shows where the keys of a `StateMachine` are, and moves them between groups (docs/reference/slots.md). */
 
-import { CONFLICT_ADVICE, conflictLines } from '@gaios/engine/internal';
+import { bytesText, CONFLICT_ADVICE, conflictLines } from '@gaios/engine/internal';
 import { slotOfKey } from '@gaios/machine/caller';
 import type { AnswerOf } from '@gaios/operations/internal';
-import type { SlotMove } from '@gaios/services/internal';
+import type { LeftSlot, SlotMove } from '@gaios/services/internal';
 import { Option, type Command } from 'commander';
 import { ableFirst, askFirst } from '../admin/ask.ts';
-import type { AdminClient } from '../admin/client.ts';
+import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
-import { CliError, usageError } from '../failure.ts';
+import { CliError, CutOffError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, integer, repeated, seconds, timeoutOption } from '../parse.ts';
 import { table } from '../table.ts';
@@ -19,6 +19,14 @@ interface Flags extends TimedFlags {
   readonly key?: string;
   /** ms. */
   readonly pause?: number;
+  readonly maxBytesPerSecond?: number;
+}
+
+interface SpreadFlags extends Flags {
+  readonly groups: number;
+  readonly plan?: true;
+  readonly concurrency?: number;
+  readonly ignorePins?: true;
 }
 
 type Report = AnswerOf<'/slots'>;
@@ -35,6 +43,11 @@ const pauseOption = (): Option =>
     '--pause <seconds>',
     "how long a slot's writes may wait for its copy; then it stays (default: 5)",
   ).argParser(seconds);
+
+const rateOption = (): Option =>
+  new Option('--max-bytes-per-second <bytes>', 'limit for the copying (default: none)').argParser(
+    integer(1, Number.MAX_SAFE_INTEGER),
+  );
 
 const finish = (command: Command, timeout: string, ...examples: readonly string[]): Command =>
   finishAdmin(
@@ -54,11 +67,37 @@ const reportOf = (flags: Flags, io: CliIo): Promise<Report> => {
 };
 
 /** The time of a move includes its pause. */
-const limitsOf = ({ machine, timeout, pause }: Flags) => ({
+const limitsOf = ({ machine, timeout, pause, maxBytesPerSecond }: Flags) => ({
   machine,
   pauseMs: pause,
+  maxBytesPerSecond,
   timeoutMs: Math.ceil(timeout + (pause ?? 0)),
 });
+
+/** A long copy reports nothing. So the node is asked for signs of life, and its timeout limits only the time without progress. */
+const patiently = ({ signal }: CliIo, timeoutMs: number): PostOptions => ({
+  signal,
+  timeoutMs,
+  onUnderWay: () => {},
+  byProgress: true,
+});
+
+/** Adds `advice` to a failure, unless the command line itself is wrong. */
+const advising =
+  (advice: string) =>
+  (error: unknown): never => {
+    if (!(error instanceof CliError) || error.exit === 'usage' || error.code === 'INVALID_ARGUMENT')
+      throw error;
+    const { exit, code, facts, outcome } = error;
+    const what = error instanceof CutOffError ? error.what : error.message.replace(/\.$/, '');
+    throw new CliError(`${what}. ${advice}`, {
+      exit,
+      facts,
+      cause: error,
+      ...(code && { code }),
+      ...(outcome && { outcome }),
+    });
+  };
 
 export const registerSlots: Register = (parent, io) => {
   const slots = parent.command('slots').description('move the keys of a StateMachine between groups');
@@ -110,24 +149,29 @@ const reportText = ({ groups, moves }: Report): string => {
 const registerMove: Register = (parent, io) => {
   const command = parent
     .command('move')
-    .description('move one slot to another group')
+    .description('move one slot to another group, where a spread leaves it')
     .argument('[slot]', 'number of the slot', slotNumber)
     .option('--key <key>', 'move the slot of this key instead')
     .requiredOption('--to <group>', 'index of the group, which must exist', groupIdx)
     .addOption(pauseOption())
+    .addOption(rateOption())
     .action(async (named: number | undefined, flags: Flags & { readonly to: number }) => {
       const { key, to } = flags;
       if ((named === undefined) === (key === undefined)) throw usageError('name either a slot or a --key');
       const slot = named ?? slotOfKey(key as string, (await reportOf(flags, io)).staticGroups);
       const fields = { ...limitsOf(flags), slot, to };
       const answer = await ask(flags, io, (client) =>
-        client.post('/slots/move', fields, { signal: io.signal, timeoutMs: fields.timeoutMs }),
+        client.post('/slots/move', fields, patiently(io, fields.timeoutMs)),
+      ).catch((error: unknown) =>
+        error instanceof CutOffError || (error instanceof CliError && error.outcome === 'unknown')
+          ? advising('A move that has begun ends by itself. Run the same command again to wait for it')(error)
+          : Promise.reject(error),
       );
       io.out(flags.json ? jsonLine(answer) : `Slot ${slot} is in group ${to}.\n`);
     });
   finish(
     command,
-    'time limit, besides the pause',
+    'time limit without progress, besides the pause',
     'gaios slots move 17 --to 5',
     'gaios slots move --key photos --to 5 --pause 20',
   );
@@ -136,7 +180,9 @@ const registerMove: Register = (parent, io) => {
 const registerSpread: Register = (parent, io) => {
   const command = parent
     .command('spread')
-    .description('give the first groups equal shares of the slots; you can interrupt it, and run it again')
+    .description(
+      'give the first groups equal shares of the data and load; you can interrupt it, and run it again',
+    )
     .requiredOption(
       '--groups <count>',
       'number of groups; those that do not exist are created',
@@ -144,41 +190,63 @@ const registerSpread: Register = (parent, io) => {
     )
     .option('--plan', 'show the moves without making them')
     .option('--concurrency <count>', 'number of slots to move at a time (default: 4)', integer(1, 64))
+    .option('--ignore-pins', 'also move the slots that `gaios slots move` has placed')
     .addOption(pauseOption())
-    .action(
-      async (
-        flags: Flags & { readonly groups: number; readonly plan?: true; readonly concurrency?: number },
-      ) => {
-        const { groups, plan, concurrency, json } = flags;
-        const fields = { ...limitsOf(flags), groups, plan, concurrency };
-        let saidMs = -Infinity;
-        const onProgress = (event: unknown): void => {
-          const { moved, total } = event as { readonly moved: number; readonly total: number };
-          if (json || performance.now() < saidMs + SAY_EVERY_MS[io.isTerminal ? 'terminal' : 'log']) return;
-          saidMs = performance.now();
-          io.err(`moved ${moved} of ${total} slots\n`);
-        };
-        // The node says nothing while it creates the groups.
-        const options = {
-          signal: io.signal,
-          timeoutMs: Math.min(2 ** 30, fields.timeoutMs * (groups + 2)),
-          onProgress,
-        };
-        const answer = await ask(flags, io, (client) => client.post('/slots/spread', fields, options));
-        const { length } = answer.moves;
-        if (json) io.out(jsonLine(answer));
-        else if (length === 0) io.out(`The slots are spread over ${groups} groups already.\n`);
-        else if (plan) io.out(`${planText(answer.moves)}\n${length} slots would move.\n`);
-        else io.out(`Moved ${length} slots. They are now spread over ${groups} groups.\n`);
-      },
-    );
+    .addOption(rateOption())
+    .action(async (flags: SpreadFlags) => {
+      const { groups, plan, concurrency, ignorePins, json } = flags;
+      const fields = { ...limitsOf(flags), groups, plan, concurrency, ignorePins };
+      const options = { ...patiently(io, fields.timeoutMs), ...(!json && { onProgress: progressTo(io) }) };
+      const answer = await ask(flags, io, (client) => client.post('/slots/spread', fields, options)).catch(
+        advising('Run the same command again: it goes on where it has stopped'),
+      );
+      // A node of 0.12.0 names no slots that it has left.
+      const left = (answer as Partial<typeof answer>).left ?? [];
+      io.out(json ? jsonLine(answer) : spreadText(answer.moves, flags) + leftText(left));
+    });
   finish(
     command,
-    'time limit for each slot, besides the pause',
+    'time limit for each step, besides the pause',
     'gaios slots spread --groups 16 --plan',
-    'gaios slots spread --groups 16',
+    'gaios slots spread --groups 16 --max-bytes-per-second 10000000',
   );
 };
+
+/** Says the first move at once. The measurement before it is mentioned only if it takes long. */
+const progressTo = (io: CliIo): ((event: unknown) => void) => {
+  const saidMs = { measured: performance.now(), moved: -Infinity };
+  return (event) => {
+    const { measured, moved, total } = event as { measured?: number; moved: number; total: number };
+    const verb = measured === undefined ? 'moved' : 'measured';
+    if (performance.now() < saidMs[verb] + SAY_EVERY_MS[io.isTerminal ? 'terminal' : 'log']) return;
+    saidMs[verb] = performance.now();
+    io.err(`${verb} ${measured ?? moved} of ${total} slots\n`);
+  };
+};
+
+const spreadText = (moves: readonly SlotMove[], { groups, plan }: SpreadFlags): string => {
+  if (moves.length === 0)
+    return `The slots are spread over ${groups} groups already, as evenly as they can be.\n`;
+  if (plan) return `${planText(moves)}\n${moves.length} slots would move.\n`;
+  return `Moved ${moves.length} slots. They are now spread over ${groups} groups.\n`;
+};
+
+const WHY_LEFT: Readonly<Record<LeftSlot['reason'], string>> = {
+  pause:
+    'These slots stay, because their copies took longer than the pause. To move them, run the command again with a longer --pause, or while they get no writes:',
+  pinned:
+    'These slots stay, because `gaios slots move` has placed them. To let them move, add --ignore-pins:',
+};
+
+const leftText = (left: readonly LeftSlot[]): string =>
+  Object.entries(WHY_LEFT)
+    .map(([reason, why]) => {
+      const rows = left
+        .filter((each) => each.reason === reason)
+        .map((each) => [each.slot, each.groupIdx, bytesText(each.bytes)]);
+      return rows.length === 0 ? '' : `\n${why}\n${table(['slot', 'group', 'size'], rows)}`;
+    })
+    .join('');
 
 const planText = (moves: readonly SlotMove[]): string => {
   const rows = new Map<string, [from: number, to: number, slots: number]>();

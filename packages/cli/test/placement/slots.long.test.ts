@@ -147,12 +147,13 @@ test('the commands move and spread slots, and HTTP and `gaios call` follow', asy
   );
   expect(refused.map(({ status }) => status)).toEqual([400, 400, 400]);
 
-  expect((await admin('slots', 'spread', '--groups', 4, '--plan')).out).toMatch(/\n256 slots would move/);
+  expect((await admin('slots', 'spread', '--groups', 4, '--plan')).out).toMatch(/\n25\d slots would move/);
   const spread = await admin('slots', 'spread', '--groups', 4, '--concurrency', 16);
   expect([spread.err, spread.out]).toEqual([
-    expect.stringMatching(/^moved 1 of 256 slots\n/),
-    'Moved 256 slots. They are now spread over 4 groups.\n',
+    expect.stringMatching(/^moved 1 of \d+ slots$/m),
+    expect.stringMatching(/^Moved \d+ slots\. They are now spread over 4 groups\.\n/),
   ]);
+  expect(spread.out).toMatch(/add --ignore-pins:\n.*\n *0 +1 /);
   expect((await admin('slots', 'spread', '--groups', 4)).out).toContain('already');
   expect((await admin('slots', 'show')).out.match(/^ *\d +128 /gm)).toHaveLength(4);
   const { groupIdx } = await node.locateSlot(SHARDS, 0);
@@ -166,6 +167,25 @@ test('the commands move and spread slots, and HTTP and `gaios call` follow', asy
   expect((await admin('slots', 'move', '--to', 1)).err).toContain('either a slot or a --key');
   expect((await admin('slots', 'assign', 0, '--to', 3, '--delete-others')).err).toContain('has one owner');
   expect((await admin('group', 'destroy', 3, '--delete-data')).err).toContain('cannot be destroyed');
+});
+
+test('after Ctrl-C, `spread` and `move` say to run them again', async () => {
+  const { node, admin } = await startFilled();
+  const interrupted = (...args: (string | number)[]) => {
+    const controller = new AbortController();
+    onImport = () => controller.abort();
+    const flags = ['--max-bytes-per-second', 100, '--admin', node.adminAddress, '--secret-file', secretFile];
+    return gaios(['slots', ...args, ...flags], { signal: controller.signal });
+  };
+  const [large] = keysIn(2, 1);
+  await node.stateMachine(SHARDS, { key: large }).propose(valueOf(large, ...Array(1_000).fill(1)));
+  const told = {
+    code: 130,
+    err: expect.stringMatching(/error: interrupted [^`]* Run the same command again/),
+  };
+  expect(await interrupted('spread', '--groups', 4)).toMatchObject(told);
+  expect(await admin('slots', 'spread', '--groups', 4)).toMatchObject({ code: 0 });
+  expect(await interrupted('move', 0, '--to', 0)).toMatchObject(told);
 });
 
 const fail = (text: string): never => {

@@ -15,13 +15,30 @@ export interface SlotMove {
   readonly to: number;
 }
 
-/** `timeoutMs` limits each move, and not the whole call. */
+/** A slot that a spread has left where it is. */
+export interface LeftSlot {
+  readonly slot: number;
+  readonly groupIdx: number;
+  /** The size of its pages. It is 0 while a node runs Gaios 0.12.0. */
+  readonly bytes: number;
+  /** `pause`: its writes have waited for `pauseMs`, and its copy was not done. `pinned`: `moveSlot` has put it there. */
+  readonly reason: 'pause' | 'pinned';
+}
+
+/** `timeoutMs` limits each step, and not the whole call. `maxBytesPerSecond` limits all moves together. */
 export interface SpreadOptions extends MoveOptions {
   /** How many slots move at a time, from 1 to 64. Default 4. */
   readonly concurrency?: number | undefined;
   /** Only return the moves, and change nothing. */
   readonly dryRun?: boolean | undefined;
-  /** Called after each move. */
+  /** Lets it also move the slots that `moveSlot` has put into their groups. */
+  readonly ignorePins?: boolean | undefined;
+  /** Called while it measures the sizes of the slots, which comes before the first move. */
+  readonly onMeasure?:
+    ((progress: { readonly measured: number; readonly total: number }) => void) | undefined;
+  /** Called for each slot that it leaves where it is. */
+  readonly onLeft?: ((slot: LeftSlot) => void) | undefined;
+  /** Called after each move. `total` changes when other slots move in the place of one that was left. */
   readonly onProgress?:
     ((progress: SlotMove & { readonly moved: number; readonly total: number }) => void) | undefined;
 }

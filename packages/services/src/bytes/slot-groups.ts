@@ -79,6 +79,14 @@ export class SlotGroups {
     return this.#any({ kind: 'slotPage', ...at, cursor: undefined, mayDigest: true, ...OWN }, options);
   }
 
+  sizes(
+    { groupIdx, smId }: MachineAt,
+    { slots, cursor }: Pick<NodeRequest<'slotSizes'>, 'slots' | 'cursor'>,
+    options: AttemptOptions,
+  ): Promise<NodeAnswer<'slotSizes'>> {
+    return this.#any({ kind: 'slotSizes', groupIdx, smId, slots, cursor, ...OWN }, options);
+  }
+
   async check(groupIdx: number, smId: number, options: AttemptOptions): Promise<void> {
     await this.#any({ kind: 'slotCheck', groupIdx, smId, asksMembers: true, ...OWN }, options);
   }

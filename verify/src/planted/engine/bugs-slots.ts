@@ -1,6 +1,6 @@
 /** Planted bugs in the moves of slots (verify/README.md, "Slots"). */
 
-import { bug, engine, probe, services, type BySlots, type PlantedBug } from '../bug.ts';
+import { bug, engine, machine, probe, services, type BySlots, type PlantedBug } from '../bug.ts';
 
 const busy = {
   voters: 3,
@@ -120,6 +120,16 @@ export const slotBugs = {
       file: services('bytes/slot-requests'),
       find: 'if (own <= version) return;',
       replace: 'if (version > 0) return;',
+    },
+  ),
+  'value-in-doubt-follows-its-slot': bug(
+    'slots',
+    'a handle sends a value that may have run to the next owner of its slot',
+    probe('valueInDoubt'),
+    {
+      file: machine('handle/call'),
+      find: 'if (this.isUnaccounted || isUnderWay ||',
+      replace: 'if (isUnderWay ||',
     },
   ),
   'repaired-group-serves-at-once': bug(

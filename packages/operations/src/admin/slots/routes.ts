@@ -1,6 +1,7 @@
 /** `/slots`: shows where the slots of a machine are, and moves them (docs/reference/slots.md). */
 
 import { GROUP_COUNT_MAX, GROUP_MAX, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import type { LeftSlot, MoveOptions } from '@gaios/services/internal';
 import { RESERVED_SM_ID } from '@gaios/sm-base';
 import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
 import { booleanField, integerField, invalid, onlyFields, requiredInteger, type Fields } from '../body.ts';
@@ -28,12 +29,15 @@ const targetOf = (call: ActionCall): [smId: number, slot: number, groupIdx: numb
 ];
 
 const optionsOf = ({ fields, signal }: Pick<ActionCall, 'fields' | 'signal'>) => ({
-  timeoutMs: timeoutOf(fields).timeoutMs,
+  ...timeoutOf(fields),
   signal,
 });
 
-const pauseOf = ({ fields }: ActionCall): number | undefined =>
-  integerField(fields, 'pauseMs', 1, TIMEOUT_MAX_MS);
+const moveOptionsOf = (call: ActionCall): MoveOptions => ({
+  ...optionsOf(call),
+  pauseMs: integerField(call.fields, 'pauseMs', 1, TIMEOUT_MAX_MS),
+  maxBytesPerSecond: integerField(call.fields, 'maxBytesPerSecond', 1, Number.MAX_SAFE_INTEGER),
+});
 
 export const slotRoutes = {
   '/slots': get(async (source, query, internals, { signal }) => {
@@ -45,26 +49,33 @@ export const slotRoutes = {
     };
   }),
 
-  '/slots/move': post('a move', ['machine', 'slot', 'to', 'pauseMs', 'timeoutMs'], async (call) => {
-    const [smId, slot, groupIdx] = targetOf(call);
-    await call.source.moveSlot(smId, slot, groupIdx, { ...optionsOf(call), pauseMs: pauseOf(call) });
-    return { smId, slot, groupIdx };
-  }),
+  '/slots/move': post(
+    'a move',
+    ['machine', 'slot', 'to', 'pauseMs', 'maxBytesPerSecond', 'timeoutMs'],
+    async (call) => {
+      const [smId, slot, groupIdx] = targetOf(call);
+      await call.source.moveSlot(smId, slot, groupIdx, moveOptionsOf(call));
+      return { smId, slot, groupIdx };
+    },
+  ),
 
   '/slots/spread': post(
     'a spread',
-    ['machine', 'groups', 'plan', 'concurrency', 'pauseMs', 'timeoutMs'],
+    ['machine', 'groups', 'plan', 'concurrency', 'ignorePins', 'pauseMs', 'maxBytesPerSecond', 'timeoutMs'],
     async (call) => {
       const { source, fields, progress } = call;
       const smId = machineOf(fields, call);
+      const left: LeftSlot[] = [];
       const moves = await source.spreadSlots(smId, requiredInteger(fields, 'groups', 1, GROUP_COUNT_MAX), {
-        ...optionsOf(call),
-        pauseMs: pauseOf(call),
+        ...moveOptionsOf(call),
         concurrency: integerField(fields, 'concurrency', 1, GROUP_COUNT_MAX),
         dryRun: booleanField(fields, 'plan'),
+        ignorePins: booleanField(fields, 'ignorePins'),
+        onMeasure: (event) => progress({ ...event, moved: 0 }),
+        onLeft: (slot) => left.push(slot),
         onProgress: progress,
       });
-      return { smId, moves };
+      return { smId, moves, left };
     },
   ),
 
