@@ -131,6 +131,7 @@ test('a task starts again if the hand-over is given up', async () => {
     }),
   );
   await cluster.until('the task is told to end', () => signals[0]?.aborted);
+  expect([1, 2].some((nodeId) => cluster.node(nodeId).isMaster(0))).toBe(true);
   await cluster.stop(3);
   await cluster.advance(3_000);
   expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
