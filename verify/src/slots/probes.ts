@@ -127,12 +127,10 @@ const checkValueInDoubt = (): Promise<void> => {
 };
 
 /** A replica that exports other lists than it was given, as after a fault of its memory. */
-class Spoilable extends Lists {
-  isWrong = false;
-
+class WrongPages extends Lists {
   override exportSlot(slot: number, after: string | undefined): SlotPage | undefined {
     const page = super.exportSlot(slot, after);
-    return page && this.isWrong ? { ...page, bytes: encode(page.last, 'wrong,') } : page;
+    return page && { ...page, bytes: encode(page.last, 'wrong,') };
   }
 }
 
@@ -153,18 +151,19 @@ export const slotProbes = {
       await cluster.complete(cluster.node(1).stateMachine(LISTS, { key: KEY }).propose(encode(KEY, 'touch')));
       await cluster.complete(moving.catch(() => {}));
     }),
-  wrongReplica: (): Promise<void> => {
-    const machines = new Map<string, Spoilable>();
-    const make = (groupIdx: number, nodeId: number): Spoilable[] => [
-      machines.set(`${groupIdx}/${nodeId}`, new Spoilable()).get(`${groupIdx}/${nodeId}`)!,
-    ];
-    return onCluster({ groupCount: GROUPS, stateMachines: make }, async (cluster) => {
-      const handle = cluster.node(1).stateMachine(LISTS, { key: KEY });
-      await cluster.complete(handle.propose(encode(KEY, 'id')));
-      machines.get(`0/${cluster.leaderOf(1)!.nodeId}`)!.isWrong = true;
-      await cluster.complete(cluster.node(1).moveSlot(LISTS, 0, 1));
-      expectEqual('the list after the move', await cluster.complete(handle.read(KEY)), 'id,');
-    });
+  // Any of the replicas may be the first to answer.
+  wrongReplica: async (): Promise<void> => {
+    for (const wrongId of [1, 2, 3]) {
+      const make = (groupIdx: number, nodeId: number): Lists[] => [
+        groupIdx === 0 && nodeId === wrongId ? new WrongPages() : new Lists(),
+      ];
+      await onCluster({ groupCount: GROUPS, stateMachines: make }, async (cluster) => {
+        const handle = cluster.node(1).stateMachine(LISTS, { key: KEY });
+        await cluster.complete(handle.propose(encode(KEY, 'id')));
+        await cluster.complete(cluster.node(1).moveSlot(LISTS, 0, 1));
+        expectEqual('the list after the move', await cluster.complete(handle.read(KEY)), 'id,');
+      });
+    }
   },
   versionNotInForce: (): Promise<void> => {
     let isDeployed = false;
