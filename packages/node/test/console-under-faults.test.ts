@@ -4,6 +4,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { clusterHealth, NodeConsole } from '@gaios/operations/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Assembly } from '../src/assembly.ts';
+import { slotOfKey } from '../src/engine.ts';
 import { LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
 import { text, untext } from '@gaios/test-harness/machines';
 import { keysIn, Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
@@ -170,14 +171,15 @@ const startShards = async (make, keys) => {
 };
 
 test("every node's page shows a spread and its progress, and no fault while it creates groups", async () => {
-  await startShards(
-    () => new Shards(),
-    Array.from({ length: 400 }, (_, at) => `key-${at}`),
-  );
+  const keys = Array.from({ length: 400 }, (_, at) => `key-${at}`);
+  await startShards(() => new Shards(), keys);
   const pages = cluster.nodes.map((node) => watch(node));
   cluster.network.setBehaviour({ delayMs: [40, 120] });
   const stop = new AbortController();
-  const onProgress = ({ moved }) => moved >= 12 && stop.abort();
+  // The empty slots move all at once, so only the others take time.
+  const filled = new Set(keys.map((key) => slotOfKey(key, Shards.groups)));
+  let left = 12;
+  const onProgress = ({ slot }) => filled.has(slot) && --left === 0 && stop.abort();
   const spread = cluster.node(2).spreadSlots(SHARDS, 6, { onProgress, concurrency: 1, signal: stop.signal });
   await cluster.complete(
     spread.catch(() => {}),
