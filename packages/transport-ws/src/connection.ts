@@ -4,7 +4,6 @@
  */
 
 import type { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
 import type { Channel, Clock, Identity, Timer } from '@gaios/sm-base';
 import type { WebSocket } from 'ws';
 import { chunkHeader, FrameReceiver, type Received } from './frames/receiver.ts';
@@ -85,10 +84,6 @@ export class Connection {
     this.certificateExpiresMs = certificateExpiresMs(parts.socket);
     this.#listen();
     if (this.dialled) this.#write(parts.handshake.begin());
-  }
-
-  get isEncrypted(): boolean {
-    return this.#socket instanceof TLSSocket;
   }
 
   get isUp(): boolean {
@@ -288,7 +283,6 @@ export class Connection {
       frameBytesMax:
         channel === 'consensus' ? tuning.consensusPayloadBytesMax : transportOptionRows.chunkBytes.max,
       payloadBytesMax: tuning.bulkPayloadBytesMax,
-      key: result.receiveKey,
     });
     this.#up = { result, receiver, identity: { nodeId, storageId, boot } };
     this.#parts.owner.onUp(this);
@@ -311,7 +305,7 @@ export class Connection {
 
   #sendFrame(type: number, body: Uint8Array, prefix?: Uint8Array): void {
     if (!this.#up || this.#closed) return;
-    const fields = { type, sequence: this.#sequence++, prefix, body, key: this.#up.result.sendKey };
+    const fields = { type, sequence: this.#sequence++, prefix, body };
     if (body.length < fragmentFromBytes) {
       this.#write(sealFrame(fields));
       return;

@@ -1,11 +1,11 @@
-/** One attempt to reach a peer: DNS, TCP, perhaps TLS, then the upgrade. After that, a `Connection` takes over. */
+/** One attempt to reach a peer: DNS, TCP, TLS, then the upgrade. After that, a `Connection` takes over. */
 
 import { isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { IncomingMessage } from 'node:http';
 import { WebSocket, type ClientOptions } from 'ws';
 import { formatAddress, type Clock, type HostPort, type Timer } from '@gaios/sm-base';
-import { asksForTls, type HostAddress, type Resolved, type Resolver } from '@gaios/sm-base/internal';
+import type { HostAddress, Resolved, Resolver } from '@gaios/sm-base/internal';
 import type { Credential } from './credentials.ts';
 import { lookupProblem } from './hosts.ts';
 import { isLoopbackIp } from './loopback.ts';
@@ -88,10 +88,8 @@ export class Dial {
     const { host } = target;
     const { remoteAddress = '' } = tcp;
     const servername = isIP(host) === 0 ? host : '';
-    const tls = credential.psk
-      ? clientPsk(credential.psk)
-      : credential.tls && clientTls(credential.tls, node);
-    const socket = tls ? connectTls({ socket: tcp, host, servername, ...tls }) : tcp;
+    const tls = credential.psk ? clientPsk(credential.psk) : clientTls(credential.tls!, node);
+    const socket = connectTls({ socket: tcp, host, servername, ...tls });
     const options: ClientOptions = {
       ...socketOptions(tuning),
       // Masks protect careless proxies, which do not exist between peers. Both sides skip a mask of zeros.
@@ -101,15 +99,13 @@ export class Dial {
     };
     // The URL does not contain the address: ws would throw for hosts like `node.1` and for link-local addresses with an
     // interface.
-    const ws = new WebSocket(`${tls ? 'wss' : 'ws'}://gaios${path}`, options);
+    const ws = new WebSocket(`wss://gaios${path}`, options);
     this.#step = 'upgrade';
     this.#abortStep = () => ws.terminate();
     ws.on('unexpected-response', (_request, response: IncomingMessage) => {
       // The words tell a node from any other HTTP server (peer-port.ts).
       if (response.statusCode === 404 && response.statusMessage === 'Refused') onNoPath?.();
-      if (asksForTls(response))
-        this.#fail(`${formatAddress(target)} needs a certificate, and this node has none`, true);
-      else this.#fail(`Unexpected server response: ${response.statusCode}`);
+      this.#fail(`Unexpected server response: ${response.statusCode}`);
     });
     ws.on('error', (error) => {
       const mismatch = mismatchOf(error, socket);
@@ -160,7 +156,7 @@ export class Dial {
 function whyNoMatch(mismatch: Mismatch, { credential: { tls } }: DialParts): string {
   if (mismatch === 'certificate') return 'has a certificate, and not the secret of this node';
   if (mismatch === 'no key') return 'has no certificate, and this node needs one';
-  const advice = tls ? '' : '. If Gaios 0.11.0 runs there, upgrade it';
+  const advice = tls ? '' : '. If Gaios 0.11.0 or earlier runs there, upgrade it';
   return `does not speak TLS, and this node does${advice}`;
 }
 

@@ -15,7 +15,6 @@ function side(
   const nodeId = role === 'dialler' ? 1 : 2;
   return new Handshake({
     secret: key,
-    authenticateFrames: true,
     messageBytesMax: 8192,
     judge: () => undefined,
     admit: () => undefined,
@@ -31,7 +30,7 @@ function side(
       boot: 1,
       commits: 0,
       session: 'ab'.repeat(16),
-      auth: 'secret',
+      auth: 'psk',
       nonce: Buffer.alloc(32, Math.floor(Math.random() * 256)).toString('hex'),
       ...own,
     },
@@ -48,16 +47,13 @@ function result(step: HandshakeStep): Extract<HandshakeStep, { kind: 'done' }>['
   return step.result;
 }
 
-test('both sides prove themselves and derive the same two keys, crosswise', () => {
+test('both sides prove themselves', () => {
   const [dialler, acceptor] = [side('dialler'), side('acceptor')];
   const proof = sent(dialler.receive(sent(acceptor.receive(dialler.begin()))));
   const accepted = acceptor.receive(proof);
   const [there, here] = [result(accepted), result(dialler.receive(sent(accepted)))];
   expect(there.peer).toMatchObject({ nodeId: 1, role: 'dialler', channel: 'consensus' });
   expect(here.peer).toMatchObject({ nodeId: 2, role: 'acceptor', channel: 'consensus' });
-  expect(here.sendKey!.equals(there.receiveKey!)).toBe(true);
-  expect(here.receiveKey!.equals(there.sendKey!)).toBe(true);
-  expect(here.sendKey!.equals(here.receiveKey!)).toBe(false);
 });
 
 test('a changed byte of a hello breaks the proof', () => {

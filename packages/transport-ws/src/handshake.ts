@@ -11,9 +11,8 @@
  * A proof is an HMAC-SHA256 with the shared secret over the prover's role and the hash of both hellos as they were
  * sent. It thus covers both nonces and everything that both sides said. The role makes a proof useless in the other
  * direction, and the nonces make it useless on another connection. The dialler proves itself first, so that the
- * acceptor, which anybody can reach, reveals nothing that helps to guess the secret. The keys for the frames of both
- * directions are derived from the same secret and hellos. Without a secret, the same messages are exchanged with an
- * empty one and prove nothing. Then certificates authenticate the peers, or one is of wire version 1 and on loopback.
+ * acceptor, which anybody can reach, reveals nothing that helps to guess the secret. Without a secret, the same
+ * messages are exchanged with an empty one and prove nothing. Then certificates authenticate the peers.
  *
  * An acceptor that does not admit a dialler still proves its hello, with `3 | proof`, if both hellos have a greeting.
  * So the dialler can rely on what it was told, for example that its disk is an old copy.
@@ -21,7 +20,7 @@
  * The acceptor may know several secrets. It goes on with the one that the dialler's proof was made with.
  */
 
-import { createHash, createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
+import { createHash, createHmac, timingSafeEqual, type KeyObject } from 'node:crypto';
 import { trimSecret } from '@gaios/sm-base';
 import { cleanReason, type Refusal } from './close-codes.ts';
 import { commonVersion, decodeHello, encodeHello, type Hello, type Role } from './hello.ts';
@@ -37,8 +36,6 @@ export interface HandshakeOptions {
   readonly secret?: KeyObject | undefined;
   /** Further secrets that the acceptor takes. */
   readonly otherSecrets?: readonly KeyObject[];
-  /** Derive keys for the frames. Set if there is a secret and no TLS. */
-  readonly authenticateFrames: boolean;
   readonly messageBytesMax: number;
   /** Judges the peer's hello before it is proved. Must not change any state. */
   readonly judge: (peer: Hello) => Refusal | undefined;
@@ -51,8 +48,6 @@ export interface HandshakeOptions {
 export interface HandshakeResult {
   readonly peer: Hello;
   readonly version: number;
-  readonly sendKey?: KeyObject;
-  readonly receiveKey?: KeyObject;
 }
 
 export type HandshakeStep =
@@ -150,7 +145,7 @@ export class Handshake {
     this.#secret = secret;
     const refusal = this.#options.admit(peer);
     if (refusal) return this.#notAdmitted(peer, refusal);
-    const result = { peer, version: this.#version, ...this.#frameKeys(peer.role) };
+    const result = { peer, version: this.#version };
     if (this.role === 'dialler') return { kind: 'done', result };
     return { kind: 'done', message: message(messageTypes.proof, this.#derive('proof', 'acceptor')), result };
   }
@@ -195,15 +190,7 @@ export class Handshake {
     return undefined;
   }
 
-  #frameKeys(peerRole: Role): { sendKey?: KeyObject; receiveKey?: KeyObject } {
-    if (!this.#options.authenticateFrames) return {};
-    return {
-      sendKey: createSecretKey(this.#derive('frames', this.role)),
-      receiveKey: createSecretKey(this.#derive('frames', peerRole)),
-    };
-  }
-
-  #derive(purpose: 'proof' | 'refusal' | 'frames', role: Role, secret = this.#secret): Buffer {
+  #derive(purpose: 'proof' | 'refusal', role: Role, secret = this.#secret): Buffer {
     return createHmac('sha256', secret)
       .update(`gaios ${this.#version} ${purpose} ${role}\n`)
       .update(this.#transcript!)

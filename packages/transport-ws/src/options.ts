@@ -266,11 +266,6 @@ export interface TransportOptions {
    * has no certificate.
    */
   readonly acceptsEither?: boolean;
-  /**
-   * Whether peers of wire version 1, which cannot encrypt with a secret, may connect in plain text. It is asked several
-   * times a second, and their connections end once it returns false. Default: if they have to prove a secret.
-   */
-  readonly admitsPlain?: () => boolean;
   readonly tuning?: Readonly<Partial<Record<TransportOptionName, number>>>;
 }
 

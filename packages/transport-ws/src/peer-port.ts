@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import dns from 'node:dns/promises';
 import { isIP, type AddressInfo, type Socket } from 'node:net';
 import stream, { type Duplex } from 'node:stream';
-import type { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { formatAddress, GaiosError, type HostPort, type Metrics } from '@gaios/sm-base';
 import { Connections } from './listening/connections.ts';
@@ -23,7 +23,7 @@ if (!('duplexPair' in stream)) {
 
 export interface PeerPortParts {
   readonly tls?: TransportTls | undefined;
-  /** The pre-shared keys. With them, plain connections get as far as the handshake, too. Undefined: only certificates count. */
+  /** The pre-shared keys. Undefined: only certificates count. */
   readonly keys: (() => readonly Psk[]) | undefined;
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
@@ -32,6 +32,8 @@ export interface PeerPortParts {
   readonly onBadCertificate: (facts: { from: string | undefined; reason: string }) => void;
   /** A client has spoken TLS without one of the keys, at a port that has no certificate. */
   readonly onNoKey: (from: string | undefined) => void;
+  /** A client has asked for a WebSocket without TLS, at a port that has keys. */
+  readonly onPlainText: (from: string | undefined) => void;
 }
 
 /** `tls`: the certificates that the port had when it accepted the connection, or earlier ones. */
@@ -63,10 +65,7 @@ export class PeerPort {
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#upgrade(request, socket as Socket, head);
     });
-    server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
-      // By the answer, a client that speaks TLS can tell that this port does not.
-      if (error.code?.startsWith('HPE_') && socket.writable)
-        return this.#refuse(socket as Socket, 'http', 400);
+    server.on('clientError', (_error, socket) => {
       this.#turnAway('http');
       socket.destroy();
     });
@@ -163,7 +162,11 @@ export class PeerPort {
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
     // Until the upgrade is done, nothing else handles a connection reset.
     socket.on('error', () => socket.destroy());
-    const { loopbackOnly } = this.#parts;
+    const { loopbackOnly, onPlainText } = this.#parts;
+    if (!(socket instanceof TLSSocket)) {
+      onPlainText(socket.remoteAddress);
+      return this.#refuse(socket, 'tls', 403);
+    }
     const onSocket = this.#paths.get(request.url);
     if (!onSocket && request.url !== upgradePath) return this.#refuse(socket, 'http', 404);
     if (loopbackOnly && !isLoopbackIp(socket.remoteAddress ?? ''))

@@ -195,7 +195,7 @@ export class Questions implements DiscoveryNetwork {
     dialled: string | undefined,
     owner: Pick<ConnectionOwner, 'onUp' | 'onPayload' | 'onClosed'>,
   ): Connection {
-    const { options, tuning, clock, credentials } = this.#parts;
+    const { options, tuning, clock } = this.#parts;
     const { auth, ...proving } = provingWith(credential);
     const handshake = new Handshake({
       own: {
@@ -218,7 +218,7 @@ export class Questions implements DiscoveryNetwork {
           ...(dialled === undefined ? this.#asked : [dialled]),
           ...this.#parts.peerAddresses(),
         ]);
-        return reason === undefined ? credentials.judge(credential, peer) : { code: 'auth', reason };
+        return reason === undefined ? undefined : { code: 'auth', reason };
       },
       admit: () => undefined,
     });

@@ -43,7 +43,7 @@ export function namesNode(certificate: X509Certificate, { nodeId, addresses }: N
 
 /** The socket, if its other end must show a certificate. Every TLS socket must, unless a pre-shared key has authenticated it. */
 export function certified(socket: Socket, { psk }: Credential): TLSSocket | undefined {
-  return socket instanceof TLSSocket && psk === undefined ? socket : undefined;
+  return psk === undefined ? (socket as TLSSocket) : undefined;
 }
 
 /** Why the peer's certificate is not that of any node: it has neither a node's URI, nor the host of one of these addresses. */

@@ -63,6 +63,9 @@ type Certified = TLSSocket | undefined;
 const flushPollMs = 5;
 /** How long the peers may take to answer a close frame before their sockets are destroyed, ms. */
 const closeWaitMs = 250;
+
+const inPlainText = 'the caller does not encrypt. If it runs Gaios 0.11.0 or earlier, upgrade it';
+
 export class WebSocketTransport implements Transport {
   readonly #options: TransportOptions;
   readonly #ports: TransportPorts;
@@ -118,6 +121,7 @@ export class WebSocketTransport implements Transport {
       tuning: this.#tuning,
       metrics: ports.metrics,
       onBadCertificate: (facts) => this.#reporter.complain('TLS refuses the certificate of a caller', facts),
+      onPlainText: (from) => this.#reporter.complain('connection refused', { from, reason: inPlainText }),
       // While a secret is changed, peers try the new one first. So this is trouble only for the dialler, who reports it.
       onNoKey: (from) => {
         this.#reporter.count('refused', { by: 'self' });
@@ -454,10 +458,7 @@ export class WebSocketTransport implements Transport {
       greet: (to) => this.#reporter.handlers?.greet?.(to),
       ...proving,
       messageBytesMax: this.#tuning.handshakeBytesMax,
-      judge: (peer) =>
-        this.#credentials.judge(credential, peer) ??
-        this.#judge(peer, certificate) ??
-        (dialled && this.#judgeDialled(peer, dialled)),
+      judge: (peer) => this.#judge(peer, certificate) ?? (dialled && this.#judgeDialled(peer, dialled)),
       admit: (peer) => this.#admit(peer, socket, certificate, (dialled ? own : peer).replaces),
       refusedBy: (peer) => void this.#meet(peer, certificate, true),
     });

@@ -1,9 +1,8 @@
 /** Tests of small parts: loopback addresses, queues, frames, names in certificates. */
 
-import { createSecretKey } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { cleanReason } from './close-codes.ts';
-import { FrameOpener, frameTypes, plainHeaderBytes, sealFrame } from './frames/frame.ts';
+import { FrameOpener, frameTypes, headerBytes, sealFrame } from './frames/frame.ts';
 import { isLoopbackIp } from './loopback.ts';
 import { SendQueue } from './queue.ts';
 import { nodesNamed } from './tls.ts';
@@ -62,12 +61,8 @@ test('a queue agrees with a naive one over random pushes, shifts and rebounds', 
 });
 
 test('the wire format does not change (expected bytes: computed from the description in frame.ts)', () => {
-  const key = createSecretKey(Buffer.alloc(32, 1));
   const fields = { type: frameTypes.payload, sequence: 0x0102_0304_0506, body: Buffer.from('body') };
   expect(sealFrame(fields).toString('hex')).toBe('0101010203040506bf6b8535626f6479');
-  expect(sealFrame({ ...fields, key }).toString('hex')).toBe(
-    '0101010203040506bf6b853543632a961a59c489e4aaceea7a142019626f6479',
-  );
 });
 
 test('frames open in order, once', () => {
@@ -76,7 +71,7 @@ test('frames open in order, once', () => {
   expect(opener.open(frames.at(0)!)).toMatchObject({ ok: true, body: Buffer.from('0') });
   expect(opener.open(frames.at(0)!)).toEqual({ ok: false, fault: 'sequence' });
   expect(opener.open(frames.at(1)!)).toMatchObject({ ok: true });
-  expect(opener.open(Buffer.alloc(plainHeaderBytes - 1))).toEqual({ ok: false, fault: 'truncated' });
+  expect(opener.open(Buffer.alloc(headerBytes - 1))).toEqual({ ok: false, fault: 'truncated' });
 });
 
 test('a frame without a body opens, whatever memory the empty body has', () => {
@@ -86,21 +81,18 @@ test('a frame without a body opens, whatever memory the empty body has', () => {
   }
 });
 
-test('frames in two fragments open like whole ones, wherever they are split, also with a key', () => {
-  const key = createSecretKey(Buffer.alloc(32, 1));
+test('frames in two fragments open like whole ones, wherever they are split', () => {
   const body = Buffer.from('a body');
-  for (const secret of [{ key: undefined }, { key }]) {
-    const frame = sealFrame({ type: 1, sequence: 0, body, ...secret });
-    for (let cut = 0; cut <= frame.length; cut++) {
-      const opened = new FrameOpener(secret.key).open(frame.subarray(0, cut), frame.subarray(cut));
-      expect(opened).toEqual({ ok: true, type: 1, body });
-    }
-    const damaged = Buffer.from(frame);
-    damaged[frame.length - 1] = (damaged.at(-1) ?? 0) ^ 1;
-    const cut = frame.length - body.length;
-    const opened = new FrameOpener(secret.key).open(damaged.subarray(0, cut), damaged.subarray(cut));
-    expect(opened).toEqual({ ok: false, fault: 'crc' });
+  const frame = sealFrame({ type: 1, sequence: 0, body });
+  for (let cut = 0; cut <= frame.length; cut++) {
+    const opened = new FrameOpener().open(frame.subarray(0, cut), frame.subarray(cut));
+    expect(opened).toEqual({ ok: true, type: 1, body });
   }
+  const damaged = Buffer.from(frame);
+  damaged[frame.length - 1] = (damaged.at(-1) ?? 0) ^ 1;
+  const cut = frame.length - body.length;
+  const opened = new FrameOpener().open(damaged.subarray(0, cut), damaged.subarray(cut));
+  expect(opened).toEqual({ ok: false, fault: 'crc' });
 });
 
 test.each([

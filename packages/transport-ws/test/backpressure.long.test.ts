@@ -1,7 +1,7 @@
 /** Slow peers, full queues, and large payloads that must not delay others. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { frameTypes } from '../src/index.ts';
+import { frameTypes, headerBytes, sealFrame } from '../src/frames/frame.ts';
 import { connectRaw } from './raw-peer.ts';
 import {
   addressOf,
@@ -34,7 +34,7 @@ test('a slow peer: the oldest consensus payloads are dropped, urgent ones overta
     tuning,
     peers: [{ nodeId: 2, address: 'localhost:1' }],
   });
-  const slow = await connectRaw({ address: addressOf(node).address, self: identity(2), to: 1, secret });
+  const slow = await connectRaw({ address: addressOf(node).address, self: identity(2), to: 1 });
   await eventually(() => isUp(node, 2));
   slow.ws.pause();
   const status = (): { queuedBytes: number; dropped: number } => node.transport.peers().at(0)!;
@@ -48,7 +48,7 @@ test('a slow peer: the oldest consensus payloads are dropped, urgent ones overta
   expect(status().dropped).toBeGreaterThan(0);
   node.transport.sendUrgent(2, numbered(1_000_000, 100));
   const seen: number[] = [];
-  slow.ws.on('message', (data: Buffer) => seen.push(data.readUInt32BE(28)));
+  slow.ws.on('message', (data: Buffer) => seen.push(data.readUInt32BE(headerBytes)));
   slow.ws.resume();
   await eventually(() => seen.length === count + 1 - status().dropped);
   const ordinary = seen.filter((value) => value < count);
@@ -69,7 +69,7 @@ test('a slow peer: bulk keeps what is queued and drops the newest', async () => 
     peers: [{ nodeId: 2, address: 'localhost:1' }],
   });
   const { address } = addressOf(node);
-  const slow = await connectRaw({ address, self: identity(2), to: 1, secret, channel: 'bulk' });
+  const slow = await connectRaw({ address, self: identity(2), to: 1, channel: 'bulk' });
   slow.ws.pause();
   const [size, count] = [64 * kib, 400];
   for (let value = 0; value < count; value++) {
@@ -79,7 +79,7 @@ test('a slow peer: bulk keeps what is queued and drops the newest', async () => 
   const { dropped } = node.transport.peers().at(0)!;
   expect(dropped).toBeGreaterThan(0);
   const seen: number[] = [];
-  slow.ws.on('message', (data: Buffer) => seen.push(data.readUInt32BE(28)));
+  slow.ws.on('message', (data: Buffer) => seen.push(data.readUInt32BE(headerBytes)));
   slow.ws.resume();
   await eventually(() => seen.length === count - dropped);
   expect(seen.slice(0, 8)).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
@@ -173,12 +173,12 @@ test('a large payload does not arrive in part if the connection breaks in the mi
 test('a peer that sends small frames without end does not block others', async () => {
   const peers = [{ nodeId: 2, address: '127.0.0.1:1' }];
   const one = await startNode({ identity: identity(1), secret, peers });
-  const peer = await connectRaw({ address: one.transport.address!, self: identity(2), to: 1, secret });
+  const peer = await connectRaw({ address: one.transport.address!, self: identity(2), to: 1 });
   const count = 40_000;
   const perTurn = [0];
   one.log.onMessage = () => void perTurn.push(perTurn.pop()! + 1);
   for (let sequence = 0; sequence < count; sequence++)
-    peer.ws.send(peer.seal({ type: frameTypes.payload, sequence, body: Buffer.of(1) }));
+    peer.ws.send(sealFrame({ type: frameTypes.payload, sequence, body: Buffer.of(1) }));
   while (perTurn.reduce((sum, each) => sum + each) < count) {
     perTurn.push(0);
     await new Promise(setImmediate);

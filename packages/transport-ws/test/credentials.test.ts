@@ -60,7 +60,7 @@ test.each([
     'a secret, after the move',
     { secret },
     { tls: authority.node(2) },
-    'needs a certificate, and this node has none',
+    'has a certificate, and not the secret of this node',
   ],
   ['a port with a secret, after the move', { tls: authority.node(1) }, { secret }, 'has no certificate'],
   ['no secret, at a port for either', {}, either(2), 'has a certificate, and not the secret of this node'],

@@ -1,4 +1,4 @@
-/** A secret encrypts, and plain text is only for peers of wire version 1, while they are admitted. */
+/** A secret encrypts, and no peer may connect in plain text. */
 
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
@@ -6,9 +6,8 @@ import tls, { connect as connectTls, createServer as createTlsServer } from 'nod
 import { afterEach, expect, test } from '@jest/globals';
 import { Authority } from '@gaios/test-harness/certificates';
 import { Wiretap } from '@gaios/test-harness/wiretap';
-import { closeCodes } from '../src/index.ts';
+import { WebSocket } from 'ws';
 import { clientPsk, pskOf } from '../src/secrets/psk.ts';
-import { connectRaw } from './raw-peer.ts';
 import { addressOf, closeAll, eventually, identity, isUp, secret, startNode } from './support.ts';
 
 const authority = new Authority();
@@ -56,7 +55,7 @@ test.each([
   expect(['a value', 'storageId'].filter((text) => tap.bytes.includes(text))).toEqual([]);
 });
 
-/** Answers TLS as a node of wire version 1 does, and forwards plain text. */
+/** Answers TLS as a port without it does, and forwards plain text. */
 const blockingTls = async (node) => {
   const seen = { plain: 0 };
   const server = createServer((near) =>
@@ -77,41 +76,30 @@ const blockingTls = async (node) => {
 };
 
 test.each([[{ secret }], [{}]])(
-  'blocking TLS does not make two nodes speak plain text: %j',
-  async (given) => {
-    const options = { ...given, admitsPlain: () => true };
-    const two = await startTwo(options);
-    const one = await dial((await blockingTls(two)).address, options);
-    expect(await refusalOf(one)).toContain('something between the nodes blocks TLS');
-    expect([one.log.ups, two.log.ups]).toEqual([[], []]);
-  },
-);
-
-test.each([[{ secret, admitsPlain: () => false }], [{}]])(
-  'a node that admits no plain text does not even try it: %j',
+  'a node does not try plain text where TLS is blocked: %j',
   async (options) => {
     const { seen, address } = await blockingTls(await startTwo(options));
-    expect(await refusalOf(await dial(address, options))).toContain('If Gaios 0.11.0 runs there, upgrade it');
+    expect(await refusalOf(await dial(address, options))).toContain('does not speak TLS');
     expect(seen.plain).toBe(0);
   },
 );
 
-test('a peer of wire version 1 is disconnected and refused once plain text has ended', async () => {
-  let admitsPlain = true;
-  const two = await startTwo({ secret, admitsPlain: () => admitsPlain });
-  const old = { address: addressOf(two).address, self: identity(1), to: 2, secret };
-  const { closed } = await connectRaw(old);
-  await eventually(() => isUp(two, 1));
-  admitsPlain = false;
-  expect(await closed).toMatchObject({ code: closeCodes.version });
-  await expect(connectRaw(old)).rejects.toThrow('admits no peer in plain text');
+test.each([
+  ['a secret', { secret }, 403],
+  ['no secret', {}, 403],
+  ['a secret beside a certificate', { secret, tls: authority.node(2), acceptsEither: true }, 403],
+  ['a certificate', { tls: authority.node(2) }, 426],
+])('a port with %s opens no WebSocket in plain text', async (_, options, status) => {
+  const two = await startTwo(options);
+  for (const path of ['/gaios', '/gaios/discovery']) {
+    const ws = new WebSocket(`ws://${addressOf(two).address}${path}`);
+    await expect(once(ws, 'open')).rejects.toThrow(`Unexpected server response: ${status}`);
+  }
+  expect(two.metrics.get('turned_away_total why=tls')).toBe(2);
 });
 
 test('without a secret, a process that lacks the cookie is no peer', async () => {
   const two = await startTwo({});
-  await expect(connectRaw({ address: addressOf(two).address, self: identity(1), to: 2 })).rejects.toThrow(
-    'admits no peer in plain text',
-  );
   expect(await refusalOf(await dial(addressOf(two).address, { secret }))).toBe('the shared secrets differ');
   expect(two.log.ups).toEqual([]);
 });
@@ -126,9 +114,7 @@ test('a certificate does not stand in for the key', async () => {
   const options = { ...clientPsk(pskOf(secret, 'peers')), ca: authority.pem };
   const socket = connectTls({ port: server.address().port, host: '127.0.0.1', ...options });
   await expect(once(socket, 'secureConnect')).rejects.toThrow('shows a certificate');
-  expect(await refusalOf(await dial(address, { secret, admitsPlain: () => false }))).toContain(
-    'not the secret',
-  );
+  expect(await refusalOf(await dial(address, { secret }))).toContain('not the secret');
   expect(requests).toBe(0);
 });
 

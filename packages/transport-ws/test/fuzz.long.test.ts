@@ -5,7 +5,6 @@
  * repeat it.
  */
 
-import { createSecretKey, randomBytes } from 'node:crypto';
 import { afterEach, expect, test } from '@jest/globals';
 import type { Channel } from '@gaios/sm-base';
 import {
@@ -57,8 +56,6 @@ class Dice {
   }
 }
 
-const key = createSecretKey(randomBytes(32));
-const otherKey = createSecretKey(randomBytes(32));
 const bounds = { frameBytesMax: 512, payloadBytesMax: 2_048 };
 /** Values around every limit of the fields. */
 const odd = [0, 1, 2, 7, 8, 9, 255, 256, 511, 512, 513, 2_047, 2_048, 2_049, 2 ** 31, 2 ** 32 - 1];
@@ -67,7 +64,7 @@ function flipBit(bytes: Buffer, bit: number): void {
   bytes.writeUInt8(bytes.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
 }
 
-/** Changes a sealed frame so that the checksum, MAC or length must reveal it. Never returns the frame unchanged. */
+/** Changes a sealed frame so that the checksum or length must reveal it. Never returns the frame unchanged. */
 function mutate(dice: Dice, frame: Buffer): Buffer {
   const copy = Buffer.from(frame);
   switch (dice.below(5)) {
@@ -90,10 +87,8 @@ function mutate(dice: Dice, frame: Buffer): Buffer {
   }
 }
 
-type Unsealed = Omit<FrameFields, 'key'>;
-
 /** A correctly sealed frame with an invalid field. */
-function outOfRange(dice: Dice, sequence: number, channel: Channel): Unsealed {
+function outOfRange(dice: Dice, sequence: number, channel: Channel): FrameFields {
   const body = dice.bytes(dice.below(40));
   switch (dice.below(6)) {
     case 0:
@@ -127,30 +122,21 @@ test(`${rounds} bad frames into the receiver`, () => {
   const dice = new Dice(seed);
   const faults = new Map<string, number>();
   // Sealing is most of the work, so good frames come from a pool: 100 for each sequence number.
-  const pooled = (use: typeof key | undefined): Buffer[][] =>
-    [0, 1, 2].map((sequence) =>
-      Array.from({ length: 100 }, () =>
-        sealFrame({ type: frameTypes.payload, sequence, body: dice.bytes(dice.below(40)), key: use }),
-      ),
-    );
-  const sealed = { keyed: pooled(key), plain: pooled(undefined) };
+  const pool = [0, 1, 2].map((sequence) =>
+    Array.from({ length: 100 }, () =>
+      sealFrame({ type: frameTypes.payload, sequence, body: dice.bytes(dice.below(40)) }),
+    ),
+  );
   for (let round = 0; round < rounds; round++) {
-    const keyed = dice.below(4) > 0;
     const channel: Channel = dice.pick(['consensus', 'bulk']);
-    const receiver = new FrameReceiver({ ...bounds, channel, key: keyed ? key : undefined });
-    const seal = (fields: Unsealed): Buffer => sealFrame({ ...fields, key: keyed ? key : undefined });
+    const receiver = new FrameReceiver({ ...bounds, channel });
     const sequence = dice.below(3);
-    const pool = keyed ? sealed.keyed : sealed.plain;
     const good = pool.slice(0, sequence).map((frames) => dice.pick(frames));
     const next = dice.pick(pool.at(sequence)!);
     const kind = dice.below(10);
     let bad = mutate(dice, next);
-    if (kind < 3) bad = seal(outOfRange(dice, sequence, channel));
+    if (kind < 3) bad = sealFrame(outOfRange(dice, sequence, channel));
     else if (kind === 3 && good.length > 0) bad = dice.pick(good);
-    else if (kind === 4 && keyed) {
-      const body = dice.bytes(20);
-      bad = sealFrame({ type: frameTypes.payload, sequence, body, key: dice.pick([otherKey, undefined]) });
-    }
     const outcomes = [...good, bad].map((frame) => receiver.receive(frame));
     const last = outcomes.at(-1)!;
     const where = `seed ${seed}, round ${round}`;
@@ -165,7 +151,7 @@ test(`${rounds} bad frames into the receiver`, () => {
   }
   // Every kind of fault must have occurred, so that no check hides another.
   expect([...faults.keys()].toSorted()).toEqual(
-    ['chunk', 'crc', 'ignored', 'mac', 'sequence', 'size', 'truncated', 'type', 'version'].toSorted(),
+    ['chunk', 'crc', 'ignored', 'sequence', 'size', 'truncated', 'type', 'version'].toSorted(),
   );
 });
 
@@ -231,23 +217,23 @@ test(`${socketRounds} bad frames through real sockets: each ends its connection 
   const { address } = addressOf(node);
   const session = 'cd'.repeat(16);
   const connect = (channel: Channel): Promise<RawPeer> =>
-    connectRaw({ address, self: identity(2), to: 1, secret, channel, session });
+    connectRaw({ address, self: identity(2), to: 1, channel, session });
   for (let round = 0; round < socketRounds; round++) {
     const channel: Channel = dice.pick(['consensus', 'bulk']);
     const peer = await connect(channel);
-    const good = peer.seal({ type: frameTypes.payload, sequence: 0, body: Buffer.from('good') });
+    const good = sealFrame({ type: frameTypes.payload, sequence: 0, body: Buffer.from('good') });
     peer.ws.send(good);
-    const next = peer.seal({ type: frameTypes.payload, sequence: 1, body: Buffer.from('bad') });
+    const next = sealFrame({ type: frameTypes.payload, sequence: 1, body: Buffer.from('bad') });
     const kind = dice.below(4);
     if (kind === 0) peer.ws.send(good);
     else if (kind === 1) {
-      const unknown = (fields: Unsealed): boolean => ![1, 2, 3].includes(fields.type);
+      const unknown = (fields: FrameFields): boolean => ![1, 2, 3].includes(fields.type);
       let fields = outOfRange(dice, 1, channel);
       while (unknown(fields) || fields.body.length > bounds.frameBytesMax)
         fields = outOfRange(dice, 1, channel);
-      peer.ws.send(peer.seal(fields));
+      peer.ws.send(sealFrame(fields));
     } else peer.ws.send(mutate(dice, next));
-    peer.ws.send(peer.seal({ type: frameTypes.payload, sequence: 2, body: Buffer.from('after') }));
+    peer.ws.send(sealFrame({ type: frameTypes.payload, sequence: 2, body: Buffer.from('after') }));
     const { code, reason } = await peer.closed;
     expect([code, reason]).toEqual([closeCodes.badFrame, expect.stringMatching(/^bad frame: [a-z]+$/)]);
   }
@@ -281,7 +267,7 @@ test('refuses garbage instead of WebSocket frames, frames that are too large, te
     }),
   ];
   for (const abuse of abuses) {
-    const peer = await connectRaw({ address, self: identity(2), to: 1, secret, session: 'cd'.repeat(16) });
+    const peer = await connectRaw({ address, self: identity(2), to: 1, session: 'cd'.repeat(16) });
     abuse(peer);
     // Random bytes may look like the beginning of a frame that never ends. Then the test hangs up.
     const timer = setTimeout(() => peer.ws.terminate(), 300);

@@ -7,7 +7,17 @@ import { OPEN_DISCOVERY, vacatedAddress } from '@gaios/sm-base/internal';
 import { WebSocket } from 'ws';
 import { WebSocketTransport } from '../src/index.ts';
 import { Authority } from '@gaios/test-harness/certificates';
-import { addressOf, closeAll, Counts, eventually, identity, isUp, Log, quick } from './support.ts';
+import {
+  addressOf,
+  closeAll,
+  Counts,
+  eventually,
+  identity,
+  isUp,
+  Log,
+  quick,
+  webSocketWithSecret,
+} from './support.ts';
 import { connectWithSecret, realClock, realRandom, secret, serverWithSecret, startNode } from './support.ts';
 
 const closers = [];
@@ -94,7 +104,7 @@ test.each([
   [{ secret: OTHER }, {}, 'it refuses this node: the shared secrets differ'],
   [{ clusterName: 'other' }, {}, 'it refuses this node: this is cluster "test", not "other"'],
   [{ secret: undefined }, {}, 'the shared secrets differ: this node has no `secret`'],
-  [{}, SHARED, 'needs a certificate, and this node has none'],
+  [{}, SHARED, 'has a certificate, and not the secret of this node'],
   [SHARED, {}, 'has no certificate, and this node needs one'],
   [certificate('DNS:shop.internal'), SHARED, 'it refuses this node: the certificate names neither'],
   [certificate('DNS:*.internal'), SHARED, 'the certificate names neither'],
@@ -191,7 +201,7 @@ test('a message has at most 64 KiB, and an answerer that throws lives on', async
 test('idle connections keep no question out', async () => {
   const { address } = await listening({ tuning: { handshakesMax: 4, handshakeTimeoutMs: 60_000 } });
   const idle = Array.from({ length: 20 }, () =>
-    new WebSocket(`ws://${address}/gaios/discovery`).on('error', () => {}),
+    webSocketWithSecret(address, '/gaios/discovery').on('error', () => {}),
   );
   await eventually(() => idle.filter(({ readyState }) => readyState === WebSocket.CLOSED).length === 16);
   expect(await make().ask(address)).toBe('who? me');

@@ -11,6 +11,7 @@ import { connectRaw } from './raw-peer.ts';
 import {
   addressOf,
   closeAll,
+  connectWithSecret,
   eventually,
   identity,
   isUp,
@@ -24,6 +25,7 @@ import {
   startPair,
   type NodeSetup,
   type TestNode,
+  webSocketWithSecret,
 } from './support.ts';
 
 const upgradeRequest = [
@@ -184,7 +186,6 @@ test('does not check the commits again in a late hello of a process that was adm
     address: addressOf(one).address,
     self: identity(2, 3),
     to: 1,
-    secret,
     session: 'a'.repeat(32),
   };
   const consensus = await connectRaw(process);
@@ -356,12 +357,12 @@ test('a node with TLS and one without both say so', async () => {
   const one = await startNode({ identity: identity(1), tls: new Authority().node(1) });
   const two = await startNode({ identity: identity(2), secret });
   introduce(one, two);
-  await expectRefused(one, two, 'certificate, and this node');
+  await expectRefused(one, two, 'certificate, and ');
   expect(one.transport.peers()[0]?.reason).toBe(
     `${addressOf(two).address} has no certificate, and this node needs one`,
   );
   expect(two.transport.peers()[0]?.reason).toBe(
-    `${addressOf(one).address} needs a certificate, and this node has none`,
+    `${addressOf(one).address} has a certificate, and not the secret of this node`,
   );
 });
 
@@ -370,11 +371,10 @@ const never = (() => undefined) as never;
 test('refuses another protocol version, and clients that send nonsense, too much, too slowly or nothing', async () => {
   const tuning = { handshakeTimeoutMs: 60_000, handshakesMax: 4 };
   const one = await startNode({ identity: identity(1), secret, tuning });
-  const url = `ws://${addressOf(one).address}/gaios`;
   let opened = 0;
   const say = (bytes: Buffer | undefined): Promise<[number, string]> =>
     new Promise((resolve) => {
-      const ws = new WebSocket(url, { perMessageDeflate: false });
+      const ws = webSocketWithSecret(addressOf(one).address, '/gaios');
       ws.on('error', () => {});
       ws.on('open', () => (bytes ? ws.send(bytes) : opened++));
       ws.on('close', (code, reason) => resolve([code, reason.toString()]));
@@ -388,7 +388,7 @@ test('refuses another protocol version, and clients that send nonsense, too much
     return Promise.all(ends);
   };
   const hello = {
-    versions: [3, 9],
+    versions: [4, 9],
     cluster: 'test',
     kind: 'node',
     role: 'dialler',
@@ -399,14 +399,14 @@ test('refuses another protocol version, and clients that send nonsense, too much
     session: 'f'.repeat(32),
     channel: 'consensus',
     to: 1,
-    auth: 'secret',
+    auth: 'psk',
     nonce: 'e'.repeat(64),
   };
   const helloBytes = (fields: object): Buffer =>
     Buffer.concat([Buffer.of(1), Buffer.from(JSON.stringify({ ...hello, ...fields }))]);
   expect(await say(helloBytes({}))).toEqual([
     closeCodes.version,
-    'no common protocol version: 1-2 here, 3-9 there',
+    'no common protocol version: 2-3 here, 4-9 there',
   ]);
   expect(await say(helloBytes({ versions: [1, 9], nodeId: 70_000 }))).toEqual([
     closeCodes.badHandshake,
@@ -441,7 +441,8 @@ test.each(['ws', 'tcp'])(
     const one = await startNode({ identity: identity(1), secret, tuning });
     const { address } = addressOf(one);
     const strangers = Array.from({ length: 16 }, () => {
-      const socket = connect(Number(address.split(':')[1]), '127.0.0.1');
+      const port = Number(address.split(':')[1]);
+      const socket = kind === 'ws' ? connectWithSecret(port) : connect(port, '127.0.0.1');
       socket.on('error', () => {}).resume();
       if (kind === 'ws') socket.write(upgradeRequest);
       return socket;

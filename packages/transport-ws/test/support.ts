@@ -4,6 +4,7 @@
 
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
 import type { Clock, Identity, Metrics, Random, TransportHandlers } from '@gaios/sm-base';
+import { WebSocket } from 'ws';
 import { WebSocketTransport, type TransportOptions } from '../src/index.ts';
 import { clientPsk, pskOf, serverPsk, withoutCertificates } from '../src/secrets/psk.ts';
 
@@ -138,6 +139,12 @@ export const serverWithSecret = (onSocket: (socket: TLSSocket) => void): Server 
 
 export const connectWithSecret = (port: number): TLSSocket =>
   connect({ port, host: '127.0.0.1', ...clientPsk(key) }).setNoDelay(true);
+
+export const webSocketWithSecret = (address: string, path: string): WebSocket =>
+  new WebSocket(`wss://${address}${path}`, {
+    perMessageDeflate: false,
+    createConnection: () => connectWithSecret(Number(address.split(':')[1])),
+  });
 
 /** Short delays, to keep the tests fast. */
 export const quick = {

@@ -5,8 +5,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { closeAll, closesLater } from '@gaios/test-harness/alone';
 import { directory } from '@gaios/test-harness/temporary-folder';
 import { freePorts } from '../../../test/support/ports.ts';
-import { connectRaw } from './raw-peer.ts';
-import { eventually, identity } from './support.ts';
+import { eventually } from './support.ts';
 import { Node } from '../../node/src/index.ts';
 
 afterEach(closeAll);
@@ -18,26 +17,6 @@ const run = async (nodeId, ports, folder) => {
   closesLater(() => node.close());
   return node;
 };
-
-test('a process without the cookie cannot pose as a node of 0.11.0: at an empty node, in a cluster, or after a restart', async () => {
-  const port = await freePorts(3);
-  const ports = [port, port + 1, port + 2];
-  const pose = () =>
-    connectRaw({
-      address: `127.0.0.1:${port}`,
-      self: identity(3),
-      to: 1,
-      cluster: first.status().clusterName,
-    });
-  const first = await run(1, ports, 'a1');
-  await expect(pose()).rejects.toThrow('admits no peer in plain text');
-  const others = [await run(2, ports, 'a2'), await run(3, ports, 'a3')];
-  await first.readBarrier(0);
-  await expect(pose()).rejects.toThrow('admits no peer in plain text');
-  await Promise.all([first, ...others].map((node) => node.close()));
-  await run(1, ports, 'a1');
-  await expect(pose()).rejects.toThrow('admits no peer in plain text');
-});
 
 test('an empty node of another cluster does not join, even at the address of a member', async () => {
   const port = await freePorts(5);

@@ -9,6 +9,7 @@ import { CLUSTER_VERSION, version } from '@gaios/sm-base/internal';
 import type { NodeContext } from '../context/node-context.ts';
 import { versionEntry } from '../execution/declarations.ts';
 import type { Executor } from '../execution/executor.ts';
+import type { NodeRecordKeeper } from '../identity/node-record.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import { limited, timeLeft, type TimeLeft } from '../util/with-timeout.ts';
@@ -37,7 +38,10 @@ export interface ClusterVersionsHost {
     readonly all: readonly VersionedGroup[];
     at(groupIdx: number): VersionedGroup | undefined;
   };
-  readonly peers: { readonly liveness: Pick<PeerLiveness, 'isUp' | 'wireVersionOf'> };
+  readonly peers: {
+    readonly liveness: Pick<PeerLiveness, 'isUp' | 'wireVersionOf'>;
+    readonly record: Pick<NodeRecordKeeper, 'past' | 'change'>;
+  };
 }
 
 /** The wire version of the last release. A node refuses peers that speak an older one. */
@@ -64,7 +68,10 @@ export class ClusterVersions {
 
   /** Called once per heartbeat interval. */
   tick(): void {
+    const { record } = this.#host.peers;
     for (const group of this.#unraised.keys()) {
+      // Marks a folder that can go back to Gaios 0.12.0, which would otherwise admit plain text until it has replayed its log.
+      if (group.clusterVersion === 2 && record.past.isUpgraded !== true) record.change({ isUpgraded: true });
       if (group.clusterVersion >= CLUSTER_VERSION || group.isStopped) this.#unraised.delete(group);
       else if (group.leads && this.#mayRaise(group)) this.#raise(group).catch(() => {});
     }
@@ -87,14 +94,6 @@ export class ClusterVersions {
       wireVersion < CLUSTER_VERSION &&
       this.#host.groups.all.some((group) => group.clusterVersion > wireVersion && hasMember(group, nodeId))
     );
-  }
-
-  /** Whether each member of this node's groups is in a group that is raised, so that none can run an older version. */
-  get areAllUpgraded(): boolean {
-    const { all } = this.#host.groups;
-    const nodeIdsOf = ({ members }: VersionedGroup): number[] => members.map(({ nodeId }) => nodeId);
-    const upgraded = new Set(all.filter(({ clusterVersion }) => clusterVersion > 1).flatMap(nodeIdsOf));
-    return upgraded.size > 0 && all.flatMap(nodeIdsOf).every((nodeId) => upgraded.has(nodeId));
   }
 
   /** See `Group.requireClusterVersion`. */

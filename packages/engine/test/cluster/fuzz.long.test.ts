@@ -122,7 +122,7 @@ describe('hostile bytes', () => {
     for (let round = 0; round < MUTATED; round++) {
       const { letter, payload } = random.pick(recorded);
       const seal = (body: Uint8Array): Buffer =>
-        sealFrame({ type: frameTypes.payload, sequence: 0, body: Buffer.from(body), key: undefined });
+        sealFrame({ type: frameTypes.payload, sequence: 0, body: Buffer.from(body) });
       const afterSealing = random.chance(0.4);
       const frame = afterSealing ? Buffer.from(mutate(random, seal(payload))) : seal(mutate(random, payload));
       const received = new FrameReceiver(bounds).receive(frame);

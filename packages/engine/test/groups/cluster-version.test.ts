@@ -7,6 +7,7 @@ import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { keepClusterVersion, speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
 import { ClusterVersions } from '../../src/group/cluster-versions.ts';
 import type { Group } from '../../src/group/group.ts';
+import { decodeRecord, NodeRecordKeeper } from '../../src/identity/node-record.ts';
 
 const OPTIONS = { groupCount: 2, stateMachines: () => [new List()] };
 
@@ -63,6 +64,18 @@ test('data of cluster version 1 gets the version of the last release, although a
   await cluster.complete(cluster.boot(4));
   await cluster.advance(10_000);
   expect(versionsOf(cluster)).toEqual([3]);
+});
+
+test('a new folder that can go back to 0.12.0 tells that release to admit no peer in plain text', async () => {
+  const encode = jest.spyOn(NodeRecordKeeper.prototype, 'takeDue');
+  const { cluster } = await startMixed([2]);
+  await cluster.advance(5000);
+  await cluster.complete(cluster.node(1).propose(0, Buffer.from('a'), MACHINE));
+  const stored = encode.mock.results.flatMap(({ value }) =>
+    value ? [decodeRecord(value as Uint8Array)] : [],
+  );
+  encode.mockRestore();
+  expect(stored.at(-1)?.past).toMatchObject({ isUpgraded: true });
 });
 
 test('the version rises with the last node, and lasts through a checkpoint and a restart', async () => {

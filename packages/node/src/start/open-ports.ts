@@ -7,7 +7,7 @@ import { GaiosError, type PeerAddress, type Transport } from '@gaios/sm-base';
 import { OPEN_DISCOVERY, type DiscoveryPorts } from '@gaios/sm-base/internal';
 import { SqliteLogStorage, type SqliteStorageOptions } from '@gaios/storage-sqlite';
 import { checkDataDir, SqliteNodeFolder } from '@gaios/storage-sqlite/internal';
-import { WebSocketTransport, type TransportOptions } from '@gaios/transport-ws';
+import { WebSocketTransport } from '@gaios/transport-ws';
 import {
   type CheckedOptions,
   onStopSignal,
@@ -22,7 +22,7 @@ import type { NodeOptions } from '@gaios/operations/internal';
 import type { TlsSource } from '@gaios/transport-ws/internal';
 
 /** What the transport asks the node. */
-export type PeerRules = Pick<Runtime, 'whyUnknown'> & Required<Pick<TransportOptions, 'admitsPlain'>>;
+export type PeerRules = Pick<Runtime, 'whyUnknown'>;
 
 /** Throws what `openPorts` would refuse in the options. A transport opens nothing until it is started. */
 export const checkPorts = (
@@ -31,12 +31,7 @@ export const checkPorts = (
   tls: TlsSource | undefined,
 ): void => {
   const { ports = {}, dataDir = '' } = options;
-  const parts = {
-    clock: systemClock,
-    random: systemRandom(),
-    whyUnknown: () => undefined,
-    admitsPlain: () => false,
-  };
+  const parts = { clock: systemClock, random: systemRandom(), whyUnknown: () => undefined };
   const fixed = tls && { current: tls.current, onChange: () => {} };
   // The nodes that `discover` finds will be peers, and this one will be theirs.
   const found = [options.address ?? options.listenAddress ?? [], discoveredAddresses(checked)].flat();
@@ -115,7 +110,7 @@ const makeTransport = (
   parts: Pick<RuntimePorts, 'clock' | 'random'> & PeerRules,
   tls: TlsSource | undefined,
 ): WebSocketTransport => {
-  const { clock, random, whyUnknown, admitsPlain } = parts;
+  const { clock, random, whyUnknown } = parts;
   const own = nodes.find((node) => node.nodeId === nodeId);
   const isAlone = machines !== undefined && secret === undefined && tls === undefined;
   const transport = new (isAlone ? withoutPeers(nodeId) : WebSocketTransport)(
@@ -125,7 +120,6 @@ const makeTransport = (
       listenAddress: listenAddress ?? own?.address ?? (discover === undefined ? '' : 'localhost:0'),
       peers: nodes,
       whyUnknown,
-      admitsPlain,
       tuning: transportTuning(tuning),
       ...(secret === undefined ? {} : { secret }),
       ...(tls === undefined ? {} : { tls: tls.current, acceptsEither: secret !== undefined }),

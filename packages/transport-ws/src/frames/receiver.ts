@@ -8,7 +8,6 @@
  * thrown. After the first fault, every further frame is a fault too.
  */
 
-import type { KeyObject } from 'node:crypto';
 import type { Channel } from '@gaios/sm-base';
 import { FrameOpener, frameTypes, type FrameFault } from './frame.ts';
 
@@ -34,7 +33,6 @@ export interface ReceiverOptions {
   readonly frameBytesMax: number;
   /** Limit for a payload in chunks. */
   readonly payloadBytesMax: number;
-  readonly key?: KeyObject | undefined;
 }
 
 interface Assembly {
@@ -46,13 +44,12 @@ const none: Received = { kind: 'none' };
 
 export class FrameReceiver {
   readonly #options: ReceiverOptions;
-  readonly #opener: FrameOpener;
+  readonly #opener = new FrameOpener();
   #assembly: Assembly | undefined;
   #fault: FrameFault | undefined;
 
   constructor(options: ReceiverOptions) {
     this.#options = options;
-    this.#opener = new FrameOpener(options.key);
   }
 
   /** `rest` is the second fragment of the frame, in memory of its own. */

@@ -19,7 +19,7 @@ export interface PlainHttpOptions {
   /** A client that sends nothing for this long is disconnected, ms. */
   readonly timeoutMs: number;
   readonly onPlain: () => void;
-  /** Serve plain HTTP like HTTPS. For browsers, probes and older peers, which cannot use a pre-shared key. */
+  /** Serve plain HTTP like HTTPS. For browsers and probes, which cannot use a pre-shared key. */
   readonly servesPlain: boolean;
 }
 

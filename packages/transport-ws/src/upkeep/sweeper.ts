@@ -3,7 +3,7 @@
 import type { Clock } from '@gaios/sm-base';
 import type { Timer } from '@gaios/sm-base';
 import type { Connection } from '../connection.ts';
-import { plainTextEnded, type Credentials } from '../credentials.ts';
+import type { Credentials } from '../credentials.ts';
 import type { TransportTuning } from '../options.ts';
 import type { Peer } from '../peer.ts';
 import type { Renewals } from '../renewals.ts';
@@ -78,11 +78,9 @@ export class Sweeper {
     const pings = nowMs - this.#pingedMs >= this.#tuning.pingIntervalMs;
     if (pings) this.#pingedMs = nowMs;
     const { tls } = credentials;
-    const admitsPlain = credentials.admitsPlain();
     for (const peer of peers.values()) {
       for (const { active } of peer.links) {
         if (!active) continue;
-        if (!admitsPlain && !active.isEncrypted) active.close(plainTextEnded.code, plainTextEnded.reason);
         if (late) active.forgiveSilence(nowMs);
         if (nowMs - active.heard(nowMs) > this.#tuning.silenceMaxMs) this.#endSilent(active);
         else if (pings) active.ping();

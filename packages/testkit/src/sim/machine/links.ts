@@ -130,7 +130,7 @@ export class Links {
   #corrupt(seen: PayloadSeen): void {
     const { random, clock, undetected } = this.#parts;
     const body = Buffer.from(seen.payload);
-    const frame = sealFrame({ type: frameTypes.payload, sequence: 0, body, key: undefined });
+    const frame = sealFrame({ type: frameTypes.payload, sequence: 0, body });
     const flips = 1 + random.below(4);
     const changed = Buffer.from(frame);
     for (let i = 0; i < flips; i++) {
