@@ -6943,9 +6943,6 @@ export namespace gaios {
             /** GroupReport returning. */
             returning: number[];
 
-            /** GroupReport promotesStalled. */
-            promotesStalled: boolean;
-
             /** GroupReport mayReadmit. */
             mayReadmit: boolean;
 
@@ -7011,9 +7008,6 @@ export namespace gaios {
 
                 /** GroupReport returning */
                 returning?: number[];
-
-                /** GroupReport promotesStalled */
-                promotesStalled?: boolean;
 
                 /** GroupReport mayReadmit */
                 mayReadmit?: boolean;

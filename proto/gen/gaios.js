@@ -17938,7 +17938,6 @@ export const gaios = $root.gaios = (() => {
              * @property {boolean} [isStalled] GroupReport isStalled
              * @property {string} [machines] GroupReport machines
              * @property {Array.<number>} [returning] GroupReport returning
-             * @property {boolean} [promotesStalled] GroupReport promotesStalled
              * @property {boolean} [mayReadmit] GroupReport mayReadmit
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -18080,14 +18079,6 @@ export const gaios = $root.gaios = (() => {
             GroupReport.prototype.returning = $util.emptyArray;
 
             /**
-             * GroupReport promotesStalled.
-             * @member {boolean} promotesStalled
-             * @memberof gaios.v1.GroupReport
-             * @instance
-             */
-            GroupReport.prototype.promotesStalled = false;
-
-            /**
              * GroupReport mayReadmit.
              * @member {boolean} mayReadmit
              * @memberof gaios.v1.GroupReport
@@ -18137,8 +18128,6 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.machines);
                 if (message.returning != null && message.returning.length)
                     writer.uint32(/* id 13, wireType 2 =*/106).uint32s(message.returning);
-                if (message.promotesStalled != null && $Object.hasOwnProperty.call(message, "promotesStalled") && message.promotesStalled !== false)
-                    writer.uint32(/* id 14, wireType 0 =*/112).bool(message.promotesStalled);
                 if (message.mayReadmit != null && $Object.hasOwnProperty.call(message, "mayReadmit") && message.mayReadmit !== false)
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.mayReadmit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -18320,15 +18309,6 @@ export const gaios = $root.gaios = (() => {
                             if (!(message.returning && message.returning.length))
                                 message.returning = [];
                             message.returning.push(reader.uint32());
-                            continue;
-                        }
-                    case 14: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.bool())
-                                message.promotesStalled = value;
-                            else
-                                delete message.promotesStalled;
                             continue;
                         }
                     case 15: {

@@ -323,7 +323,6 @@ const autopilotSpecs: Specs<AutopilotMessageMap> = {
         problem: sentence,
         gid,
         isStalled: flag,
-        promotesStalled: flag,
         machines: sentence,
         returning: nodes,
         mayReadmit: flag,

@@ -244,7 +244,6 @@ describe('round trip', () => {
           problem: 'no quorum',
           gid: 2 ** 50,
           isStalled: true,
-          promotesStalled: true,
           machines: '1@2',
           returning: [3],
           mayReadmit: true,

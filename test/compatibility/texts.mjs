@@ -15,7 +15,8 @@ const require = createRequire(join(checkout, 'packages/cli/package.json'));
 const load = (name) => import(pathToFileURL(require.resolve(name)).href);
 const { Node, StrictMachine, unchecked } = await load('gaios');
 const { StrictSqliteMachine } = await load('@gaios/sm-sqlite');
-const { StrictMapMachine } = await load('@gaios/recipes');
+// Up to 0.11.0, `MapMachine` is version 1 of the map.
+const { MapMachine, StrictMapMachine = MapMachine } = await load('@gaios/recipes');
 
 class Letters extends StrictMachine {
   static smId = 20;

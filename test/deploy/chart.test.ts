@@ -207,21 +207,16 @@ needs('helm')('the admin token is used only where it is encrypted', () => {
   expect(usesToken(',config.encryptedNetwork=true')).toEqual([true, true]);
 });
 
-needs('helm')(
-  'options that 0.11.0 refuses stay out of the files that its pods read during an upgrade',
-  () => {
-    const values = 'config.encryptedNetwork=true,config.adminPublicMetrics=true,config.groupCount=2';
-    const manifests = render('--set', `${values},nodeIds={1,2,3}`);
-    const files = Object.values(find(manifests, 'ConfigMap').data).map((text) => parse(text));
-    expect(new Set(files.flatMap(Object.keys))).toEqual(new Set(['groupCount', 'nodeId', 'nodes']));
-    expect(find(manifests, 'StatefulSet').spec.template.spec.containers[0].env).toEqual(
-      expect.arrayContaining([
-        { name: 'GAIOS_ENCRYPTED_NETWORK', value: 'true' },
-        { name: 'GAIOS_ADMIN_PUBLIC_METRICS', value: 'true' },
-      ]),
-    );
-  },
-);
+needs('helm')('each file of options has all of `config`', () => {
+  const manifests = render(
+    '--set',
+    'config.encryptedNetwork=true,config.adminPublicMetrics=true,nodeIds={1,2,3}',
+  );
+  const files = Object.values(find(manifests, 'ConfigMap').data).map((text) => parse(text));
+  expect(files).toMatchObject(
+    Array.from({ length: 4 }, () => ({ encryptedNetwork: true, adminPublicMetrics: true })),
+  );
+});
 
 needs('helm', 'promtool')('its rules are the alerts, limited to the job that its PodMonitor sets', () => {
   // If this fails, copy the second file over the first.

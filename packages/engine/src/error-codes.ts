@@ -37,7 +37,7 @@ export const errorCodes = {
   /**
    * Keys of this state machine have moved from or to the group, so each call must name its slot.
    *
-   * What to do: Use a handle with a `key` or a `slot`, and upgrade a client of 0.11.0. Pass the option `place` to
+   * What to do: Use a handle with a `key` or a `slot`. Pass the option `place` to
    * `node.propose` and `node.read`. If you have passed it, the group's first move has overtaken the call: repeat it.
    */
   SLOT_REQUIRED:

@@ -1,7 +1,7 @@
 /** Counters and expiries of the map. */
 
 import { replicaOf } from '@gaios/machine';
-import { MapMachine, ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
+import { MapMachine, ReplicatedMap } from '@gaios/recipes';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { start, upTo } from './stage.ts';
 
@@ -207,7 +207,7 @@ test('bad calls get typed errors, and change nothing', async () => {
 });
 
 test('a subclass has the calls while it is the previous class of another', async () => {
-  class Own extends StrictMapMachine {}
+  class Own extends MapMachine {}
   class Next extends Own {
     static version = 3;
     static previous = Own;

@@ -111,9 +111,9 @@ describe('a release can use', () => {
   });
 
   test('paths of tsconfig.json, JSON, CommonJS, modules of Node.js and recipes', async () => {
-    const head = `import { fee } from '@/fee.js'; import rates from './rates.json' with { type: 'json' }; import old from './old.cjs'; import { StrictMapMachine } from 'gaios/recipes';`;
+    const head = `import { fee } from '@/fee.js'; import rates from './rates.json' with { type: 'json' }; import old from './old.cjs'; import { MapMachine } from 'gaios/recipes';`;
     const bytes = await build({
-      'machines.ts': machine(head, '[fee, rates.euro, old, typeof StrictMapMachine, typeof process]'),
+      'machines.ts': machine(head, '[fee, rates.euro, old, typeof MapMachine, typeof process]'),
       'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./lib/*"] } } }',
       'lib/fee.ts': 'export const fee: number = 1;',
       'rates.json': '{ "euro": 2 }',
@@ -216,7 +216,7 @@ describe('a mistake is told with its file and line', () => {
   );
 
   test.each([
-    [`export { StrictMapMachine } from 'gaios/recipes';`, 'is a recipe.*gaios serve'],
+    [`export { MapMachine } from 'gaios/recipes';`, 'is a recipe.*gaios serve'],
     [`export class Old extends Machine { static smId = 2; }`, 'Old extends a class of gaios/migrate'],
     [`export class Twin extends StrictMachine { static smId = 1; }`, 'have the same smId'],
     [`export class Nameless extends StrictMachine {}`, 'needs `static smId`'],

@@ -30,9 +30,7 @@ export interface GroupReport {
   readonly machines: string;
   /** The learners whose disk has left the group before, and must be readmitted. */
   readonly returning: readonly number[];
-  /** The leader can give a vote to a learner that shares the voters' stall. Only Gaios 0.11.0 reads this. */
-  readonly promotesStalled: boolean;
-  /** The leader can readmit a disk even while its group 0 is stalled. Gaios 0.11.0 cannot, and never says so. */
+  /** The leader can readmit a disk even while its group 0 is stalled. */
   readonly mayReadmit: boolean;
 }
 

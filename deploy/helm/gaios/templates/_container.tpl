@@ -54,14 +54,6 @@ env:
     value: "{{ .Values.listenHost }}:{{ .Values.ports.peer }}"
   - name: GAIOS_ADMIN_ADDRESS
     value: "{{ .Values.listenHost }}:{{ .Values.ports.admin }}"
-  {{- with .Values.config.encryptedNetwork }}
-  - name: GAIOS_ENCRYPTED_NETWORK
-    value: {{ quote . }}
-  {{- end }}
-  {{- with .Values.config.adminPublicMetrics }}
-  - name: GAIOS_ADMIN_PUBLIC_METRICS
-    value: {{ quote . }}
-  {{- end }}
   {{- /* Otherwise the token would be sent in plain text. Without it, the network can read only the probes. */}}
   {{- if or .Values.tls.existingSecret .Values.config.encryptedNetwork }}
   - name: GAIOS_ADMIN_TOKEN_FILE

@@ -1,6 +1,4 @@
 {{- if include "gaios.enabled" . }}
-{{- /* Pods that are not updated yet read these files too, and 0.11.0 refuses the two options. So they are variables of the pod. */}}
-{{- $config := omit .Values.config "encryptedNetwork" "adminPublicMetrics" }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,7 +6,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "gaios.labels" . | nindent 4 }}
 data:
-  gaios.yaml: | {{- toYaml $config | nindent 4 }}
+  gaios.yaml: | {{- toYaml .Values.config | nindent 4 }}
   {{- /* What nodePattern gives for the usual ids. The files stay with the autopilot, for pods that are not updated yet. */}}
   {{- $ids := .Values.nodeIds | default list }}
   {{- range $own, $id := $ids }}
@@ -21,7 +19,7 @@ data:
   {{- $nodes = append $nodes (print $node "/learner") }}
   {{- end }}
   {{- end }}
-  {{ include "gaios.name" $ }}-{{ $own }}.yaml: | {{- merge (dict "nodeId" (int $id) "nodes" $nodes) $config | toYaml | nindent 4 }}
+  {{ include "gaios.name" $ }}-{{ $own }}.yaml: | {{- merge (dict "nodeId" (int $id) "nodes" $nodes) $.Values.config | toYaml | nindent 4 }}
   {{- end }}
   {{- /* A pod that loses its volume must not restore it into a running cluster. So no server starts during a restore. */}}
   {{- $held := ternary .Values.maintenance (until (int .Values.replicas)) (empty (.Values.restore).from) }}

@@ -41,7 +41,7 @@ export interface NodeFacts {
   readonly laterGroups?: readonly number[] | undefined;
 }
 
-export interface GroupFacts extends Omit<GroupReport, 'version' | 'problem' | 'gid' | 'promotesStalled'> {
+export interface GroupFacts extends Omit<GroupReport, 'version' | 'problem' | 'gid'> {
   readonly kind: string;
   /** 0 if no leader has reported. The members are then those of the directory. */
   readonly leader: number;

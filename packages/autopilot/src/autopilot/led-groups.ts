@@ -66,7 +66,6 @@ export class LedGroups {
         problem: this.#attempts.get(group.groupIdx)?.problem ?? '',
         gid: group.gid,
         isStalled: group.awaitsCure,
-        promotesStalled: true,
         mayReadmit: directory.group0.isLearning,
         machines: machinesWithData(group),
         returning: members.flatMap((each) =>

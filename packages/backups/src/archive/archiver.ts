@@ -15,7 +15,7 @@ import { gapName, LogArchive, type Start } from './archive.ts';
 import { Coverage } from './coverage.ts';
 import type { EncryptionMark } from './encryption-mark.ts';
 import { confirmed, newsIn, nextPiece, type Archived } from './next-piece.ts';
-import { believed, completeMsOf, FORMAT, isSamePoint, keyOf } from './piece.ts';
+import { believed, completeMsOf, isSamePoint, keyOf } from './piece.ts';
 import type { GroupIncarnation, Header, PieceName, Position } from './piece.ts';
 import { ARCHIVE_TOPIC, type NewestRequest } from './responder.ts';
 import type { ArchiveStore } from './store.ts';
@@ -390,7 +390,7 @@ export class LogArchiver {
   async #askWriter({ gid }: LogArchive): Promise<boolean> {
     const known = this.#newest?.name;
     if (known === undefined || this.#isWriter || !this.#surveyor.nodeIds.includes(known.nodeId)) return false;
-    const request: NewestRequest = { ask: 'newest', groupIdx: 0, to: this.#parts.to, gid, format: FORMAT };
+    const request: NewestRequest = { ask: 'newest', groupIdx: 0, to: this.#parts.to, gid };
     const newest = (await this.#runtime.services
       .askPeer(known.nodeId, ARCHIVE_TOPIC, request, { timeoutMs: ANSWER_MS })
       .catch(() => undefined)) as Newest | undefined;

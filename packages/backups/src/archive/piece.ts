@@ -99,7 +99,7 @@ export interface StoredHeader extends Header {
 const MAGIC = Buffer.from('GAIOSLOG');
 /** A piece has the lowest format that can hold it. That is 1, unless it is sparse or encrypted. */
 export const SPARSE_FORMAT = 2;
-export const FORMAT = 3;
+const FORMAT = 3;
 /**
  * The offsets of what follows the magic: the format (u32), the length of the header (u32), a SHA-256, and the header.
  * The hash covers the bytes before it and the header.

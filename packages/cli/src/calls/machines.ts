@@ -18,16 +18,16 @@ export interface FoundMachine {
   readonly groups: number | undefined;
   readonly offersWatch: () => Promise<boolean>;
   /** What a client needs in order to make a handle. */
-  readonly identify: () => Promise<{ readonly smId: number; readonly hasSlots: boolean }>;
+  readonly identity: { readonly smId: number; readonly hasSlots: boolean };
   /** Path and query for one of its members. @throws CliError usage if the group is not named as the machine needs it */
   readonly requestFor: (name: string, groupIdx?: number) => Required<Pick<PortRequest, 'path' | 'query'>>;
 }
 
-/** The answer to `GET /machines/<machine>`. Gaios 0.11.0 gives no `smId`, and has no slots. */
+/** The answer to `GET /machines/<machine>`. */
 interface Description {
   readonly members?: MemberDescription[];
   readonly groups?: number;
-  readonly smId?: number;
+  readonly smId: number;
   readonly hasSlots?: true;
 }
 
@@ -65,11 +65,7 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
   const offersWatch = async (): Promise<boolean> =>
     members.every(({ kind }) => kind !== 'feed') ||
     oneOf(await allMachines(ports), machine, groupIdx).offersWatch;
-  // The list of all is the last resort, since it needs every group.
-  const identify: FoundMachine['identify'] = async () => ({
-    smId: asked.smId ?? (Number(machine) || (await listedMachine(ports, machine, groupIdx)).smId),
-    hasSlots: asked.hasSlots === true,
-  });
+  const identity = { smId: asked.smId, hasSlots: asked.hasSlots === true };
   const requestFor: FoundMachine['requestFor'] = (name, group = groupIdx) => {
     const member = members.find((each) => each.name === name);
     // The node looks for the answer of a command that a release has renamed.
@@ -80,7 +76,7 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
       throw usage(`machine ${machine} is spread over several groups: choose one with --key`);
     return { path: `${path}/${encodeURIComponent(name)}`, query: { key, groups, groupIdx: group } };
   };
-  return { members, groups: asked.groups, offersWatch, identify, requestFor };
+  return { members, groups: asked.groups, offersWatch, identity, requestFor };
 };
 
 /** With the schemas of its members. */

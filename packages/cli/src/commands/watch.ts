@@ -36,7 +36,7 @@ export const registerWatch: Register = (parent, io) => {
         const listFeeds = (): Promise<void> => list(ports, { wanted, kinds: ['feed'] }, flags, io);
         if (wanted === undefined) return listFeeds();
         const argument = await argumentOf(json, io);
-        const { members, requestFor, offersWatch, identify } = await findMachine(ports, wanted, flags);
+        const { members, requestFor, offersWatch, identity } = await findMachine(ports, wanted, flags);
         if (feed === undefined && !(await offersWatch())) return listFeeds();
         const name = feed ?? ALL_EVENTS.name;
         const known = members.filter(({ kind }) => kind !== 'command');
@@ -51,7 +51,7 @@ export const registerWatch: Register = (parent, io) => {
         // It refuses a group that is not named as the machine needs it.
         requestFor(name);
         const watched = { name, argument: parseArgument(argument ?? ''), isView: member?.kind === 'view' };
-        const { smId, hasSlots } = await identify();
+        const { smId, hasSlots } = identity;
         await withClient(
           (client, where) =>
             (hasSlots

@@ -32,7 +32,7 @@ test.each([
   expect(readable()).toEqual([token, 'storageId']);
 });
 
-test('a port on loopback that speaks only plain HTTP, as that of 0.11.0 does, is asked in plain HTTP', async () => {
+test('a port on loopback that speaks only plain HTTP, as a proxy may, is asked in plain HTTP', async () => {
   const server = createServer((_, response) => response.end('{"live":true}')).listen(0, '127.0.0.1');
   closesLater(() => void server.close());
   await once(server, 'listening');

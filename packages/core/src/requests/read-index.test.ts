@@ -157,7 +157,7 @@ describe('the promise in a request', () => {
 
   test.each([
     ['is higher', speaker(3), { promised: 131_075 }],
-    ['is missing, as from a node of 0.11.0', speaker(3), { promised: undefined }],
+    ['is missing, as from a replica that is joining', speaker(3), { promised: undefined }],
     ['comes from a node that is no voter', speaker(4), {}],
     ['comes from a node that is no voter, and relays for one', speaker(4), { origin: 3 }],
     ['comes from another disk', { nodeId: 3, storageId: disk(9) }, {}],

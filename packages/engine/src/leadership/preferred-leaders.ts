@@ -62,7 +62,7 @@ export class PreferredLeaders {
     // A node that has just started must not judge by the groups' own orders while the others do not.
     const waitMs = before === undefined ? 0 : this.#node.options.tuning.balanceAfterMs;
     if (nowMs < this.#outdatedMs + waitMs) return [];
-    // Nodes of 0.11.0 know only the groups' own orders, and would take groups back.
+    // At cluster version 1, nodes of 0.12.0 go by the groups' own orders, and would take groups back.
     if ((this.#groups.group0()?.clusterVersion ?? 1) === 1) return [];
     this.#outdatedMs = Infinity;
     const after = this.#compute();

@@ -29,7 +29,7 @@ export const viewReply = replyBy(encodePooled);
 
 /**
  * The reply for a rejection that a handler has thrown. Its type is not among the handler's results, so the third element
- * tells a handle to throw it, too. A handle of Gaios 0.11.0 ignores that element.
+ * tells a handle to throw it, too.
  */
 export const thrownReply = ({ code, details }: Rejection): Reply => ({
   status: 'rejected',

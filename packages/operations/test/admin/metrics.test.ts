@@ -51,7 +51,6 @@ test('follows the rules for reading, and refuses what it does not know', async (
   expect(await statusOf('/metrics')).toBe(200);
   expect(await statusOf('/metrics', { headers, method: 'POST' })).toBe(405);
   expect(await statusOf('/metrics?x=1')).toBe(400);
-  expect(await statusOf('/metrics?deprecated=0')).toBe(200);
 });
 
 test('has the same series with one group as with many', async () => {

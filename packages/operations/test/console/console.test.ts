@@ -75,7 +75,7 @@ test('probes, scrapers and private names need no token', async () => {
   const host = 'gaios.example.com';
   expect(await codesOf(node, ['/live', '/ready', '/ready?forTraffic=1'], { host })).toEqual([200, 200, 200]);
   for (const agent of ['Prometheus/3.0', 'kube-probe/1.33']) {
-    const paths = ['/metrics?deprecated=0', '/ready?forRestart=1'];
+    const paths = ['/metrics', '/ready?forRestart=1'];
     expect(await codesOf(node, paths, { host, 'user-agent': agent })).toEqual(await codesOf(node, paths));
   }
   for (const name of [

@@ -97,7 +97,7 @@ test('a node finds and lists the machines of groups that it does not run, or say
       smName: 'notes',
       className: 'Notes',
       groupIdxs: [1],
-      members: [{ name: 'which', kind: 'view', takesArgument: false, isStrict: true }],
+      members: [{ name: 'which', kind: 'view', takesArgument: false }],
       offersWatch: true,
     },
   ]);
