@@ -144,7 +144,12 @@ test.each([[{}], [certificate('DNS:node-1.internal')]])(
 
 test('another server is not taken for such a node, and silence ends in time', async () => {
   const web = await serve(createHttpServer((_, response) => response.writeHead(404).end()));
-  await expect(make().ask(web)).rejects.toThrow('404');
+  await expect(make().ask(web)).rejects.toThrow('does not speak TLS');
+  const notFound = 'HTTP/1.1 404 Not Found\r\n\r\n';
+  const encrypted = await serve(
+    serverWithSecret((socket) => socket.on('error', () => {}).once('data', () => socket.end(notFound))),
+  );
+  await expect(make().ask(encrypted)).rejects.toThrow('404');
   const silent = await serve(createServer((socket) => socket.on('error', () => {}).resume()));
   await expect(make().network.ask(silent, '', 50)).rejects.toThrow('no answer in time');
   const asker = make();
