@@ -9,7 +9,6 @@ import { CLUSTER_VERSION, version } from '@gaios/sm-base/internal';
 import type { NodeContext } from '../context/node-context.ts';
 import { versionEntry } from '../execution/declarations.ts';
 import type { Executor } from '../execution/executor.ts';
-import type { NodeRecordKeeper } from '../identity/node-record.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import { limited, timeLeft, type TimeLeft } from '../util/with-timeout.ts';
@@ -40,7 +39,7 @@ export interface ClusterVersionsHost {
   };
   readonly peers: {
     readonly liveness: Pick<PeerLiveness, 'isUp' | 'wireVersionOf'>;
-    readonly record: Pick<NodeRecordKeeper, 'past' | 'change'>;
+    readonly record: { readonly past: { isUpgraded?: true }; change(past: { isUpgraded: true }): void };
   };
 }
 
