@@ -108,9 +108,24 @@ test.each([
     'a SIGTERM',
   ],
   [
-    'a library that goes on listening hears the signal again, and is then alone',
+    'a library that exits if nobody else listens does so after the hand-over',
     `process.on('SIGTERM', () => process.listenerCount('SIGTERM') === 1 && process.exit(3)); node('a', 50, done)`,
     'a 3',
+  ],
+  [
+    'so does one that removes all listeners before it raises the signal',
+    `process.on('SIGTERM', () => process.listenerCount('SIGTERM') === 1 && (process.removeAllListeners('SIGTERM'), stop())); node('a', 50, done)`,
+    'a SIGTERM',
+  ],
+  [
+    'a program that only asks who listens finishes its own shutdown',
+    `process.once('SIGTERM', () => say(process.listenerCount('SIGTERM'))); node('a', 10, done)`,
+    '0 a 7',
+  ],
+  [
+    'it gets no second signal either',
+    `process.on('SIGTERM', () => say(process.listeners('SIGTERM').length)); node('a', 10, done)`,
+    '1 a 7',
   ],
   [
     'such a library leaves the signal to a program that listens',
@@ -119,8 +134,8 @@ test.each([
   ],
   [
     'the methods of the process are its usual ones after the hand-over',
-    `process.once('SIGTERM', () => {}); node('a', 10, () => setTimeout(() => (say(Object.hasOwn(process, 'listenerCount')), done()), 200))`,
-    'a false 7',
+    `const { exit } = process.once('SIGTERM', () => {}); node('a', 10, () => setTimeout(() => (say(Object.hasOwn(process, 'listenerCount')), say(process.exit === exit), done()), 200))`,
+    'a false true 7',
   ],
   [
     'a node that has started during the hand-over hears the next signal',

@@ -4,7 +4,7 @@
  * container ignores it then, as it would have before. A worker thread gets no signals.
  */
 
-import { stopListeners, watchQuestions } from './signal-questions.ts';
+import { hideListener, stopListeners } from './hidden-listener.ts';
 import { nextTick, systemClock } from './system-ports.ts';
 
 type HandOver = () => Promise<void>;
@@ -51,45 +51,43 @@ const exitHookCount = (): number => {
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
   const finished = new WeakSet<HandOver>();
-  /** A library would have ended the process, if it had not found this listener. */
-  let hasLibraryYielded = false;
-  let unwatch: (() => void) | undefined;
-  // The warnings of the hand-over are printed in the next tick.
-  const raise = (): void => nextTick(() => process.off('SIGTERM', listener).kill(process.pid, 'SIGTERM'));
-  /** Returns whether a library has yielded since the last call. */
-  const endWatching = (): boolean => {
-    const hasYielded = hasLibraryYielded;
-    unwatch?.();
-    unwatch = undefined;
-    hasLibraryYielded = false;
-    return hasYielded;
+  /** The signals whose hand-over has not ended. */
+  let signalsPending = 0;
+  /** The call by which a library has tried to end the process meanwhile. */
+  let postponed: (() => void) | undefined;
+  let show: (() => void) | undefined;
+  const end = (ending: () => void): void => (signalsPending === 0 ? ending() : void (postponed ??= ending));
+  const raise = (): void => void process.off('SIGTERM', listener).kill(process.pid, 'SIGTERM');
+  const finish = (ending: (() => void) | undefined): void => {
+    show?.();
+    show = postponed = undefined;
+    // The warnings of the hand-over are printed in the next tick.
+    if (ending !== undefined) nextTick(ending);
   };
   const leave = (): void => {
     if ([...nodes].every((handOver) => finished.has(handOver))) process.off('SIGTERM', listener);
-    if (endWatching()) raise();
+    if (signalsPending === 0) finish(postponed);
   };
   const stop = async (): Promise<void> => {
     const others = stopListeners().length - 1;
     const isHandled = others > exitHookCount();
     // Whoever asks is alone if it was the only other listener, or if all others have gone.
-    if (isHandled)
-      unwatch ??= watchQuestions(() => {
-        const now = stopListeners();
-        hasLibraryYielded ||= now.includes(listener) && (others === 1 || now.length === 1);
-      });
+    const isAlone = (): boolean => others === 1 || stopListeners().length === 1;
+    if (isHandled) show ??= hideListener({ listener, isAlone, end });
+    signalsPending++;
     const pending = [...nodes].filter((handOver) => !finished.has(handOver));
     const handedOver = Promise.allSettled(pending.map(async (handOver) => handOver()));
     // A further signal must wait as well, even if the nodes have begun to close.
     const release = onStopSignal(async () => void (await handedOver));
     if (pending.length > 0) process.off('exit', warnOfExit).once('exit', warnOfExit);
     await handedOver;
+    signalsPending--;
     for (const handOver of pending) finished.add(handOver);
     process.off('exit', warnOfExit);
     release();
     // Node.js drops a signal that is under way when the last listener goes. A whole turn of the event loop delivers it.
     if (isHandled) return systemClock.defer(() => systemClock.defer(leave));
-    endWatching();
-    raise();
+    finish(raise);
   };
   const listener = Object.assign(() => void stop(), { [NODES]: nodes });
   process.prependListener('SIGTERM', listener);
