@@ -9,7 +9,7 @@ import { isLoopbackIp } from '@gaios/transport-ws';
 import { hasAuthority, isLocalHost, OR_ENCRYPTED_NETWORK, parseUrl } from '../api/client-options.ts';
 import type { ClientCredentials, ClientsOptions } from '../api/client-types.ts';
 import { unauthenticated, type Admitted, type Hooks } from './hooks.ts';
-import { LATE_ERROR_MS, LATE_ERRORS_MS_MAX, REAUTHENTICATE_MS, UNCONFIRMED_MS_MAX } from './limits.ts';
+import { REAUTHENTICATE_MS, UNCONFIRMED_MS_MAX } from './limits.ts';
 
 /** What is known of a client before its token. */
 export type Peer = Omit<ClientCredentials, 'token'>;
@@ -97,29 +97,17 @@ export class Access {
   /**
    * Asks `authenticate` again and again about a client that stays, and calls `revoked` once the answer is no longer the same
    * caller. The connection is not touched otherwise, so its calls, and the locks that they renew, go on.
-   *
-   * A hook may refuse by throwing, and a timeout may be any error. But a timeout comes much later than the answers do.
    */
-  reauthenticate(
-    peer: Peer,
-    { identity, caller, tookMs = 0 }: Admitted,
-    revoked: () => void,
-  ): Timer | undefined {
+  reauthenticate(peer: Peer, { identity, caller }: Admitted, revoked: () => void): Timer | undefined {
     const authenticate = this.#authenticate;
     if (authenticate === undefined || caller === undefined) return undefined;
     const { hooks, clock } = this.#parts;
     let confirmedMs = clock.monotonicMs();
-    let usualMs = tookMs;
     let isCancelled = false;
-    const lateMs = (): number =>
-      clock.monotonicMs() - confirmedMs < LATE_ERRORS_MS_MAX
-        ? Math.max(LATE_ERROR_MS, 2 * usualMs)
-        : Infinity;
     const mayStay = (): Promise<boolean> =>
-      hooks.authenticate(authenticate, { token: identity.token, ...peer }, lateMs()).then(
+      hooks.authenticate(authenticate, { token: identity.token, ...peer }, { hasAccess: true }).then(
         (again) => {
           confirmedMs = clock.monotonicMs();
-          usualMs = again.tookMs ?? 0;
           return Buffer.compare(again.caller?.bytes ?? new Uint8Array(), caller.bytes) === 0;
         },
         // A client that is sent away during an outage of the identity provider could not come back.

@@ -1,4 +1,6 @@
-/** Tells from its name and code what an error of `authenticate` or `authorize` means. Its text may quote the client, and never counts. */
+/** Tells what an error of `authenticate` or `authorize` means. Its text may quote the client, so a text never gives access. */
+
+import { reasonOf } from '@gaios/engine/internal';
 
 /**
  * The hook could not decide. By code and not by class, since a module may import another copy of Gaios. A wrong guess
@@ -43,6 +45,9 @@ const OUTAGES: ReadonlySet<unknown> = new Set([
 /** The names that the web platform gives to a timeout and an abort. Node.js and most libraries use them, too. */
 const INTERRUPTIONS: ReadonlySet<unknown> = new Set(['TimeoutError', 'AbortError']);
 
+/** The words for a timeout, except for a session that has timed out. */
+const TIMEOUT_WORDS = /(?<!(?:session|idle|inactivity)[ _-]?(?:has )?)timed?[ _-]?out|deadline|abort/i;
+
 /** Also ends a cycle. */
 const CAUSES_MAX = 4;
 
@@ -68,9 +73,14 @@ export const isOutage = (error: unknown): boolean => {
   return false;
 };
 
-/** Whether the error itself says that the client is refused. */
-export const isRefusal = (error: unknown): boolean =>
-  fieldsOf(error).code === 'UNAUTHENTICATED' || expiryIn(error) !== undefined;
+/** Whether the error or a cause speaks of a timeout, and the error does not have the code of a refusal. */
+export const readsAsTimeout = (error: unknown): boolean =>
+  fieldsOf(error).code !== 'UNAUTHENTICATED' &&
+  causesOf(error).some((each) =>
+    [fieldsOf(each).name, fieldsOf(each).code, reasonOf(each)].some(
+      (text) => typeof text === 'string' && TIMEOUT_WORDS.test(text),
+    ),
+  );
 
 /** When the token expired, in ms, if jose has refused it for that. jose checks the signature first. */
 export const expiryIn = (error: unknown): number | undefined => {

@@ -27,13 +27,8 @@ export const AUTHENTICATE_MS = 4_000;
 export const REAUTHENTICATE_MS = 5 * 60_000;
 /** How long a caller stays connected while `authenticate` cannot decide about it, ms. */
 export const UNCONFIRMED_MS_MAX = 60 * 60_000;
-/**
- * If `authenticate` throws for a connected caller after this long, and after twice the time of its last answer, the error
- * is taken for a timeout, ms.
- */
+/** An error of `authenticate` that comes sooner is no timeout, whatever its text says, ms. */
 export const LATE_ERROR_MS = 100;
-/** How long a caller stays connected through such errors, ms. They may also be refusals from a provider that has become slow. */
-export const LATE_ERRORS_MS_MAX = 15 * 60_000;
 /** How long after its expiry a token is no final refusal, ms. Its source may renew it late, or have a slower clock. */
 export const TOKEN_RENEWAL_MS = 30_000;
 /** The refusal of a token that has just expired waits this long, ms. The client dials again as soon as it gets it. */

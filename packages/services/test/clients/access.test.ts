@@ -35,7 +35,7 @@ describe('a caller that stays connected', () => {
       }
       return answer;
     };
-    return { ...run, provider, readAfter };
+    return { ...run, ann, provider, readAfter };
   };
 
   test.each([undefined, 2e13])(
@@ -102,23 +102,44 @@ describe('a caller that stays connected', () => {
       clock.setTimer(ms, () => (error ? reject(error) : resolve({ subject: 'ann' }))),
     );
 
-  test('stays through an error of any form that comes late, for a quarter of an hour', async () => {
-    const { cluster, provider, readAfter } = await signIn();
-    provider.lookUp = () => answerAfter(cluster, 500, new Error('the provider is too slow'));
-    expect(await readAfter(14)).toEqual({ subject: 'ann' });
-    expect(await readAfter(2)).toBe('UNAUTHENTICATED');
+  test.each([
+    ['a race with a timer', 0, new Error('timeout')],
+    ['a request that was destroyed, after slow answers', 400, new Error('Request timed out')],
+    [
+      'a wrapper with a code',
+      0,
+      Object.assign(new Error('no user', { cause: new DOMException('', 'AbortError') }), { code: 'E_USER' }),
+    ],
+  ])('goes on after a long outage, whose timeouts come from %s', async (_, usualMs, error) => {
+    const { ann, cluster, done, provider, readAfter } = await signIn();
+    provider.lookUp = () => answerAfter(cluster, usualMs);
+    expect(await readAfter(6)).toEqual({ subject: 'ann' });
+    let ended;
+    void (async () => {
+      for await (const _ of ann.live('whoReads'));
+    })().catch(({ code }) => (ended = code));
+    provider.lookUp = () => answerAfter(cluster, 500, error);
+    await cluster.advance(21 * MINUTE_MS);
+    provider.lookUp = () => ({ subject: 'ann' });
+    expect([await done(ann.whoReads()), ended]).toEqual([{ subject: 'ann' }, undefined]);
   });
 
   test.each([
-    ['at once', 0, 0, new Error('revoked')],
-    ['as slowly as the provider always answers', 400, 500, new Error('revoked')],
-    ['late, with the code of a refusal', 0, 500, new GaiosError('UNAUTHENTICATED', 'revoked')],
-  ])('is refused by an error that is thrown %s', async (_, usualMs, errorMs, error) => {
+    ['at once', 0, new Error('revoked'), 'UNAUTHENTICATED'],
+    ['much later than an acceptance comes', 500, new Error('revoked'), 'UNAUTHENTICATED'],
+    ['at once, with a text about time', 0, new Error('the login timed out'), 'UNAUTHENTICATED'],
+    ['late, for a session that is over', 500, new Error('The session has timed out'), 'UNAUTHENTICATED'],
+    [
+      'late, with the code of a refusal',
+      500,
+      new GaiosError('UNAUTHENTICATED', 'timeout'),
+      'UNAUTHENTICATED',
+    ],
+    ['late, and looks like a timeout', 500, new Error('the user "timeout" is banned'), 'UNAVAILABLE'],
+  ])('loses its access by an error that is thrown %s', async (_, errorMs, error, code) => {
     const { cluster, provider, readAfter } = await signIn();
-    provider.lookUp = () => answerAfter(cluster, usualMs);
-    expect(await readAfter(6)).toEqual({ subject: 'ann' });
     provider.lookUp = () => answerAfter(cluster, errorMs, error);
-    expect(await readAfter(5)).toBe('UNAUTHENTICATED');
+    expect(await readAfter(5.5)).toBe(code);
   });
 
   test('is not asked about after it has left', async () => {
