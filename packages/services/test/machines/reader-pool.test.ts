@@ -191,6 +191,21 @@ test('a slow view comes back after many quick runs in a row, and needs more of t
   expect(quickRuns()).toBe(6 + 10 * QUICK_RUNS);
 });
 
+test('a pause of the process does not count towards the time of the run', async () => {
+  const { clock, readers, run } = start(1);
+  const job = run('a', { runMs: 10_000 });
+  // The process stands still for a minute, and no timer fires until then.
+  const setTimer = clock.setTimer.bind(clock);
+  const resumedMs = clock.monotonicMs() + 60_000;
+  clock.setTimer = (delayMs, callback) =>
+    setTimer(Math.max(delayMs, resumedMs - clock.monotonicMs()), callback);
+  readers[0].ready();
+  await clock.advance(69_000);
+  expect(readers[0].isKilled).toBe(false);
+  await clock.advance(1_000);
+  expect(await job).toBe('TIMEOUT');
+});
+
 test('the wait for a reader does not count towards the time of the run', async () => {
   const { clock, readers, run } = start(1);
   const job = run('a', { timeoutMs: 100, runMs: 50 });

@@ -20,6 +20,8 @@ const LATE_SHARE = 2 / 3;
 const ADMIT_RETRY_MS = 20;
 /** After a reader has failed to start, none is started for this long, ms. */
 const RESTART_MS = 1_000;
+/** The time of a run is counted in steps of this length, so a pause of the process costs only one step, ms. */
+const RUN_STEP_MS = 500;
 
 export type JobEnd =
   | { readonly kind: 'answered'; readonly answer: unknown }
@@ -92,7 +94,11 @@ export class ReaderPool {
         began?.();
         if (runMs === undefined) return;
         timer.cancel();
-        timer = this.#parts.clock.setTimer(runMs, timeOut);
+        countDown(runMs);
+      };
+      const countDown = (leftMs: number): void => {
+        const next = leftMs > RUN_STEP_MS ? () => countDown(leftMs - RUN_STEP_MS) : timeOut;
+        timer = this.#parts.clock.setTimer(Math.min(leftMs, RUN_STEP_MS), next);
       };
       const waitMsMax = runMs === undefined ? LATE_SHARE * timeoutMs : Infinity;
       const job: Job = {
