@@ -73,9 +73,9 @@ export class Credentials {
     return this.usesKeys ? { tls } : { tls, secret, otherSecrets };
   }
 
-  /** For people: why a peer has none of this node's keys. */
+  /** For people: why a peer has none of this node's keys. An admin port has other keys, and answers in the same way. */
   get whyNoKey(): string {
-    if (this.#cookie === undefined) return secretsDiffer;
+    if (this.#cookie === undefined) return `${secretsDiffer}, or that address is not a port for peers`;
     return `${secretsDiffer}: this node has no \`secret\`, so it uses ${this.#cookie.path}. Nodes of different users or containers need the same \`secret\``;
   }
 }

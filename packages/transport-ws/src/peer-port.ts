@@ -11,7 +11,7 @@ import { Connections } from './listening/connections.ts';
 import { Listener } from './listening/listener.ts';
 import { isLoopbackIp } from './loopback.ts';
 import type { TransportTls, TransportTuning } from './options.ts';
-import { provedPsk, type Psk } from './secrets/psk.ts';
+import { hasOfferedPsk, provedPsk, type Psk } from './secrets/psk.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 
 // This is the first module of a node that needs a recent built-in, and `duplexPair` is the newest one that a node needs.
@@ -30,7 +30,7 @@ export interface PeerPortParts {
   readonly metrics?: Metrics | undefined;
   /** TLS has refused the certificate of a client, who may be anybody. `reason` is a code of OpenSSL. */
   readonly onBadCertificate: (facts: { from: string | undefined; reason: string }) => void;
-  /** A client has spoken TLS without one of the keys, at a port that has no certificate. */
+  /** A client has offered a key that is none of these, at a port that has no certificate. */
   readonly onNoKey: (from: string | undefined) => void;
   /** A client has asked for a WebSocket without TLS, at a port that has keys. */
   readonly onPlainText: (from: string | undefined) => void;
@@ -148,7 +148,8 @@ export class PeerPort {
     const from = socket['_parent']?.remoteAddress;
     if (socket.authorizationError)
       this.#parts.onBadCertificate({ from, reason: String(socket.authorizationError) });
-    else if (code === 'ERR_SSL_NO_SUITABLE_SIGNATURE_ALGORITHM') this.#parts.onNoKey(from);
+    else if (code === 'ERR_SSL_NO_SUITABLE_SIGNATURE_ALGORITHM' && hasOfferedPsk(socket))
+      this.#parts.onNoKey(from);
   }
 
   /** A peer needs only a moment for its upgrade, so the oldest connection without one makes way. */

@@ -7,7 +7,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { Authority } from '@gaios/test-harness/certificates';
 import { Wiretap } from '@gaios/test-harness/wiretap';
 import { WebSocket } from 'ws';
-import { clientPsk, pskOf } from '../src/secrets/psk.ts';
+import { clientPsk, pskOf, serverPsk, withoutCertificates } from '../src/secrets/psk.ts';
 import { addressOf, closeAll, eventually, identity, isUp, secret, startNode } from './support.ts';
 
 const authority = new Authority();
@@ -100,8 +100,24 @@ test.each([
 
 test('without a secret, a process that lacks the cookie is no peer', async () => {
   const two = await startTwo({});
-  expect(await refusalOf(await dial(addressOf(two).address, { secret }))).toBe('the shared secrets differ');
+  expect(await refusalOf(await dial(addressOf(two).address, { secret }))).toContain(
+    'the shared secrets differ',
+  );
   expect(two.log.ups).toEqual([]);
+});
+
+test('a TLS client that offers no key, such as a health check, is not taken for a peer with another secret', async () => {
+  const two = await startTwo({ secret });
+  await expect(once(connectTls({ port: portOf(two), host: '127.0.0.1' }), 'secureConnect')).rejects.toThrow();
+  await eventually(() => two.metrics.get('turned_away_total why=tls') === 1);
+  expect(two.metrics.get('refused_total')).toBe(0);
+  await dial(addressOf(two).address, { secret: 'another secret, as long' });
+  await eventually(() => two.metrics.get('refused_total') > 0);
+});
+
+test('a node that dials an admin port does not blame the secret alone', async () => {
+  const admin = createTlsServer({ ...withoutCertificates, ...serverPsk(() => [pskOf(secret, 'admin')]) });
+  expect(await refusalOf(await dial(await serve(admin), { secret }))).toContain('is not a port for peers');
 });
 
 test('a certificate does not stand in for the key', async () => {

@@ -42,8 +42,8 @@ export const pskProtocol = {
 /** The empty `ca` saves loading the public authorities. */
 export const withoutCertificates = { ca: [], ...pskProtocol } satisfies TlsOptions;
 
-/** The key that each accepted socket has asked for. */
-const asked = new WeakMap<Socket, Psk>();
+/** The key that each accepted socket has asked for. It is undefined if this node has no such key. */
+const asked = new WeakMap<Socket, Psk | undefined>();
 
 /** Each port has its own key. White space around a secret does not count, since editors and shells add it. */
 export function pskOf(secret: string | Uint8Array, port: 'peers' | 'admin'): Psk {
@@ -70,10 +70,15 @@ export function serverPsk(keys: () => readonly Psk[]): Pick<TlsOptions, 'pskCall
   return {
     pskCallback: (socket, identity) => {
       const key = keys().find((each) => each.identity === identity);
-      if (key) asked.set(socket, key);
+      asked.set(socket, key ?? asked.get(socket));
       return key?.psk ?? null;
     },
   };
+}
+
+/** Whether the client of an accepted socket has offered any key. */
+export function hasOfferedPsk(socket: Socket): boolean {
+  return asked.has(socket);
 }
 
 /**
