@@ -108,7 +108,9 @@ test('without a secret, a process that lacks the cookie is no peer', async () =>
 
 test('a TLS client that offers no key, such as a health check, is not taken for a peer with another secret', async () => {
   const two = await startTwo({ secret });
-  await expect(once(connectTls({ port: portOf(two), host: '127.0.0.1' }), 'secureConnect')).rejects.toThrow();
+  await expect(once(connectTls({ port: portOf(two), host: '127.0.0.1' }), 'secureConnect')).rejects.toThrow(
+    'handshake failure',
+  );
   await eventually(() => two.metrics.get('turned_away_total why=tls') === 1);
   expect(two.metrics.get('refused_total')).toBe(0);
   await dial(addressOf(two).address, { secret: 'another secret, as long' });

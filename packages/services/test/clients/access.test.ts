@@ -110,7 +110,7 @@ describe('a caller that stays connected', () => {
       0,
       Object.assign(new Error('no user', { cause: new DOMException('', 'AbortError') }), { code: 'E_USER' }),
     ],
-  ])('goes on after a long outage, whose timeouts come from %s', async (_, usualMs, error) => {
+  ])('goes on after a long outage, whose timeouts come from %s', async (_name, usualMs, error) => {
     const { ann, cluster, done, provider, readAfter } = await signIn();
     provider.lookUp = () => answerAfter(cluster, usualMs);
     expect(await readAfter(6)).toEqual({ subject: 'ann' });
