@@ -63,18 +63,37 @@ class Forgetful extends Account {
   }
 }
 
-/** It has neither a hash nor checkpoints. */
+type Answer = (count: number, context: ExecuteContext) => unknown;
+
+/** It has neither a hash nor checkpoints, and its state is private. */
 class Answering extends StateMachine {
   readonly smId = 1;
-  readonly #answer: (context: ExecuteContext) => unknown;
+  readonly #answer: Answer;
+  #count = 0;
 
-  constructor(answer: (context: ExecuteContext) => unknown) {
+  constructor(answer: Answer) {
     super();
     this.#answer = answer;
   }
 
   execute(_value: Uint8Array, context: ExecuteContext): unknown {
-    return this.#answer(context);
+    return this.#answer(++this.#count, context);
+  }
+}
+
+/** It has neither a hash nor checkpoints, and its fields can be read. Its result is a text. */
+class Open extends StateMachine {
+  readonly smId = 1;
+  readonly fee: number;
+  cents = 0;
+
+  constructor(fee: number) {
+    super();
+    this.fee = fee;
+  }
+
+  execute(): string {
+    return `${(this.cents += 100 - this.fee)}`;
   }
 }
 
@@ -97,6 +116,12 @@ class Accounts<M extends StateMachine = Account> extends Stage<M> {
   async pay(): Promise<void> {
     await this.cluster.complete(this.cluster.node(1).propose(0, Uint8Array.of(1), new SMCtx(1, {})));
     await this.cluster.advance(SETTLED_MS);
+  }
+
+  /** Numbers in the results need two rounds to show a fork. */
+  async payTwice(): Promise<void> {
+    await this.pay();
+    await this.pay();
   }
 
   get states(): unknown[] {
@@ -141,7 +166,7 @@ const replayed =
   (voters: number, code: Readonly<Record<'first' | 'harmful' | 'harmless', () => StateMachine>>) =>
   (): Promise<void> =>
     new Accounts<StateMachine>().run(code.first, { ...OPTIONS, voters }, async (stage) => {
-      await stage.pay();
+      await stage.payTwice();
       expectEqual('the replicas that stall with another past', await stage.stallsWith(code.harmful), voters);
       expectEqual('those that stall with a harmless change', await stage.stallsWith(code.harmless), 0);
     });
@@ -175,20 +200,40 @@ const keepsLog = (voters: number) => (): Promise<void> =>
 export const byteForkProbes = {
   oddResults: (): Promise<void> =>
     new Accounts<StateMachine>().run(
-      (nodeId) => new Answering(() => nodeId === 3),
+      (nodeId) => new Answering((count) => count * (nodeId === 3 ? 75 : 100)),
+      OPTIONS,
+      async (stage) => {
+        await stage.payTwice();
+        expectEqual('the forks after results that differ', stage.forks, ['3 waits']);
+      },
+    ),
+
+  zonedResults: (): Promise<void> =>
+    new Accounts<StateMachine>().run(
+      (nodeId) => new Answering((count) => ({ count, zone: nodeId === 3 ? 2 : 1 })),
+      OPTIONS,
+      async (stage) => {
+        await stage.payTwice();
+        expectEqual('the forks after results that name their zone', stage.forks, ['3 serves']);
+      },
+    ),
+
+  outvotedFields: (): Promise<void> =>
+    new Accounts<StateMachine>().run(
+      (nodeId) => new Open(nodeId === 3 ? 25 : 0),
       OPTIONS,
       async (stage) => {
         await stage.pay();
-        expectEqual('the forks after a result that differs', stage.forks, ['3 waits']);
+        expectEqual('the forks after a result and a field that differ', stage.forks, ['3 waits']);
       },
     ),
 
   resultsAtProposer: (): Promise<void> =>
     new Accounts<StateMachine>().run(
-      () => new Answering(({ smCtx }) => smCtx !== undefined),
+      () => new Answering((count, { smCtx }) => (smCtx === undefined ? 0 : count)),
       OPTIONS,
       async (stage) => {
-        await stage.pay();
+        await stage.payTwice();
         expectEqual('the replicas after a result that differs at its proposer', stage.states, [
           'running',
           'running',
@@ -222,9 +267,9 @@ export const byteForkProbes = {
   replayedHash: replayed(3, WITH_HASH),
   replayedHashAlone: replayed(1, WITH_HASH),
   replayedResults: replayed(3, {
-    first: () => new Answering(() => ({ cents: 100 })),
-    harmful: () => new Edited(() => ({ cents: 95 })),
-    harmless: () => new Edited(() => ({ cents: 100, currency: 'EUR' })),
+    first: () => new Answering((count) => ({ cents: 100 * count })),
+    harmful: () => new Edited((count) => ({ cents: 95 * count })),
+    harmless: () => new Edited((count) => ({ cents: 100 * count, euros: count })),
   }),
 
   outvotedHash: (): Promise<void> =>

@@ -173,27 +173,29 @@ export const forkBugs = {
     [engine('audits/bytes/result-checks'), 'verdicts, isProven: true }', 'verdicts, isProven: false }'],
     'oddResults',
   ),
+  'zone-stops': bug(
+    'a replica stops because its results have the number of its zone',
+    [engine('audits/bytes/witnesses'), '!== Math.imul(first.apart, count)', '!== 0'],
+    'zonedResults',
+  ),
+  'outvoted-fields-serve-on': bug(
+    'a class without a hash serves although its results and its fields are outvoted',
+    [engine('audits/bytes/result-evidence'), ": fields === 'outvoted'", ": fields === 'equal'"],
+    'outvotedFields',
+  ),
   'proposer-stops': bug(
     'a replica stops because its results differ for its own proposals',
-    [
-      engine('audits/bytes/result-evidence'),
-      'if (proposer === nodeId) this.#inOwn',
-      'if (proposer === 0) this.#inOwn',
-    ],
+    [engine('audits/bytes/result-evidence'), 'if (proposer === nodeId) {', 'if (proposer === 0) {'],
     'resultsAtProposer',
   ),
   'outvoted-snapshot-serves-on': bug(
     'a class without a hash serves although its results and its snapshot are outvoted',
-    [
-      engine('audits/bytes/result-evidence'),
-      'return !this.variesAtProposer &&',
-      'return this.variesAtProposer &&',
-    ],
+    [engine('audits/bytes/result-evidence'), '|| !this.variesAtProposer) &&', '|| this.variesAtProposer) &&'],
     'outvotedSnapshot',
   ),
   'snapshot-proves-a-fork': bug(
     'a replica stops because of the bytes of its snapshot alone',
-    [engine('audits/bytes/result-evidence'), 'return this.#inOthers !== undefined;', 'return true;'],
+    [engine('audits/bytes/result-evidence'), 'return this.#witnessed !== undefined;', 'return true;'],
     'oddSnapshotAlone',
   ),
   'replay-not-checked': bug(

@@ -30,6 +30,8 @@ export interface Hashes {
   readonly kind: 'hashes';
   readonly nodeId: number;
   readonly storageId: string;
+  /** Which start of that node has made the report. Absent before 0.13.0. */
+  readonly boot?: number | undefined;
   readonly instanceId: number;
   /** The checksum of the log up to the round. After a repair, the same instance may have another history. */
   readonly checksum: number;

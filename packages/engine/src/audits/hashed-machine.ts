@@ -5,7 +5,7 @@ import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gai
 import { versionOf } from '@gaios/sm-base/internal';
 import { isOnThread, traitsOf } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
-import { CONTEXT, FORM, PROPOSED_BY, RESULTS } from './bytes/aspects.ts';
+import { CONTEXT, FORM, NUMBERS, PROPOSED_BY, RESULTS } from './bytes/aspects.ts';
 import { ResultHash } from './bytes/result-hash.ts';
 import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
 import type { TypedMachine, TypedMachines } from './types.ts';
@@ -87,12 +87,13 @@ export class HashedMachine {
 
   /** Other code may return other results. So may a thread, which turns an instance of a class into a plain object. */
   #takeResults(): HashRow[] {
-    const { count, hash, form, byProposer, hadContext } = this.results!.take();
+    const { count, hash, form, numbers, byProposer, hadContext } = this.results!.take();
     if (count === 0) return [];
     const scheme = `${this.scheme}/${this.code}${isOnThread(this.machine) ? '.thread' : ''}/${count}`;
     const rows: HashRow[] = [
       [this.smId, RESULTS, scheme, hash],
       [this.smId, FORM, scheme, form],
+      [this.smId, NUMBERS, scheme, numbers],
     ];
     if (hadContext) rows.push([this.smId, CONTEXT, '', '']);
     if (this.hashesState) return rows;
@@ -146,7 +147,7 @@ export class HashedMachine {
   }
 }
 
-/** A row of results or of their form, in a scheme that leaves out the code which has returned them. */
+/** A row of results, or of their form or numbers, in a scheme that leaves out the code which has returned them. */
 export const ofAnyCode = ([smId, aspect, scheme, hash]: HashRow): HashRow => {
   const [revision, version, , count] = scheme.split('/');
   return [smId, aspect, `${revision}/${version}/${count}`, hash];

@@ -37,7 +37,7 @@ export const report = (
   rows: readonly HashRow[],
   machines: readonly ComparedMachine[],
 ): void => {
-  const { nodeId, storageId } = parts.self;
+  const { nodeId, storageId, boot } = parts.self;
   if (rows.length === 0 || !round.voters.includes(nodeId)) return;
   const { instanceId, checksum } = round;
   const code = Object.fromEntries(machines.map((machine) => [machine.smId, machine.code]));
@@ -50,6 +50,7 @@ export const report = (
     kind: 'hashes',
     nodeId,
     storageId,
+    boot,
     instanceId,
     checksum,
     rows,

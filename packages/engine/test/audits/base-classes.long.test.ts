@@ -24,7 +24,6 @@ const reloaded = (bank, nodeId, limitMs) =>
 describe('a replica that a majority outvotes', () => {
   test.each([
     ['in memory', InMemory],
-    ['in a folder', InFolder],
     ['in memory, with a hash', Hashed],
     ['in a folder, with a hash', hashed(InFolder)],
     ['on SQLite', InSqlite],
@@ -51,6 +50,15 @@ describe('a replica that a majority outvotes', () => {
     for (let count = 0; count < 20; count++) await bank.pay();
     await reloaded(bank, 3, limitMs);
     expect(await bank.balances()).toEqual(Array(3).fill(21 * 99));
+  });
+
+  test('in a folder without a hash stops in its second round, and loads their state', async () => {
+    const bank = await Bank.start(InFolder);
+    await bank.payWith({ 3: 25 });
+    await bank.cluster.until('the fork is reported', () => bank.forks.length > 0, 30_000);
+    await bank.pay();
+    await reloaded(bank, 3, 30_000);
+    expect(await bank.balances()).toEqual([198, 198, 198]);
   });
 
   test('keeps a state in memory as a checkpoint that is set aside', async () => {

@@ -62,6 +62,9 @@ describe.each([1, 3])('%i nodes that restart together', (voters) => {
     'stop if a store %s is rebuilt by other code, until it is rebuilt by the previous code',
     async (_, Class) => {
       const bank = await paid(Class, { voters });
+      // A store without a hash shows the edit in its second round.
+      await bank.pay();
+      await bank.cluster.advance(4_000);
       bank.fees = { 1: 5, 2: 5, 3: 5 };
       expect(await deploy(bank, edited(Class), { losesFiles: true })).toEqual([STALLED]);
       bank.fees = {};
@@ -71,8 +74,8 @@ describe.each([1, 3])('%i nodes that restart together', (voters) => {
       for (const nodeId of cluster.nodeIds.slice(1))
         await cluster.complete(cluster.node(nodeId).reloadState(0, 1));
       await cluster.complete(cluster.node(1).keepState(0));
-      await cluster.advance(5_000);
-      expect(await bank.balances()).toEqual(Array(voters).fill(99));
+      await cluster.advance(15_000);
+      expect(await bank.balances()).toEqual(Array(voters).fill(198));
     },
   );
 

@@ -73,6 +73,8 @@ describe('an outvoted replica', () => {
 
   test('whose results were meant to differ serves again once its class has a hash', async () => {
     const bank = await Bank.start(Plain, { answer: (_, nodeId) => nodeId === 3 });
+    // This field is no state, and differs as the results do.
+    for (const nodeId of [1, 2, 3]) bank.machines.get(`${nodeId}/0`).zone = Number(nodeId === 3);
     await bank.pay();
     await wait(bank, 7);
     expect(bank.whyNotReady(3)).toContain('give the class a `stateHash`');

@@ -12,8 +12,9 @@ import { proposeAuditValue } from '../propose.ts';
 import { Round, ROUNDS_KEPT, STATE, type RowVerdict } from '../round.ts';
 import { RoundBudget } from '../round-budget.ts';
 import type { AuditParts } from '../types.ts';
-import { FORM, RESULTS } from './aspects.ts';
+import { CONTEXT, FORM, isOfField, NUMBERS, RESULTS } from './aspects.ts';
 import type { StateRounds } from './state-rounds.ts';
+import { NumberDrift, verdictOfFields } from './witnesses.ts';
 
 /** How long one hash may take, in limits of a hash in a running group. No caller waits for a replay. */
 const LIMITS = 4;
@@ -30,15 +31,13 @@ interface Differences {
   state?: number;
   /** Its results, unless their form has changed, too. */
   results?: number;
-  /** A difference that needs no second witness. */
+  /** The numbers in its results, in a way that no constant explains (witnesses.ts). */
+  drift?: number;
+  /** A difference that needs no further witness. */
   proof?: number;
 }
 
-const isOfResults = ([, aspect]: HashRow): boolean => aspect === RESULTS || aspect === FORM;
-
-/** The round that shows that the past has changed, if there is one. */
-const verdictOf = ({ state, results, proof }: Differences): number | undefined =>
-  proof ?? (results === undefined ? undefined : state);
+const isOfResults = ([, aspect]: HashRow): boolean => [RESULTS, FORM, NUMBERS].includes(aspect);
 
 export class ReplayCheck {
   readonly #parts: AuditParts;
@@ -47,6 +46,13 @@ export class ReplayCheck {
   readonly #differences = new Map<ComparedMachine, Differences>();
   /** The last round in which the state of each machine has agreed with the log. */
   readonly #agreedAt = new Map<ComparedMachine, number>();
+  /** The machines whose results have differed on every voter. Their numbers need not replay alike. */
+  readonly #varying = new Set<ComparedMachine>();
+  /** Of the start of this node whose results each machine has last differed from. Another start may have had another process id. */
+  readonly #drifts = new Map<
+    ComparedMachine,
+    { readonly boot: number | undefined; readonly drift: NumberDrift }
+  >();
   /** The machines whose hash has thrown, or was too slow. */
   readonly #unhashable = new Set<ComparedMachine>();
   /** They are apart from the rounds of the comparison, in which any other hash would be a fork. */
@@ -110,6 +116,7 @@ export class ReplayCheck {
     for (const machine of this.#machines) {
       const { smId } = machine;
       round.mine.push(...mine.filter((row) => row[0] === smId && isOfResults(row)).map(ofAnyCode));
+      round.mine.push(...mine.filter((row) => row[0] === smId && isOfField(row[1])));
       const isAhead = this.#parts.group.executor.contains(smId, instanceId);
       if ((isThorough || this.#differences.has(machine)) && !isAhead && !round.has(smId, STATE))
         round.mine.push(...machine.smallState(this.#budget.workMax));
@@ -128,21 +135,24 @@ export class ReplayCheck {
     const verdicts = round.verdicts();
     for (const machine of this.#machines) {
       const own = verdicts.filter(({ smId }) => smId === machine.smId);
-      this.#weigh(machine, own, round.instanceId);
+      this.#weigh(machine, own, round);
     }
-    if (this.#isJudging || ![...this.#differences.values()].some((each) => verdictOf(each))) return;
+    if (this.#isJudging || ![...this.#differences.keys()].some((each) => this.#verdictOn(each))) return;
     this.#isJudging = true;
     const at = Math.max(replayTo, group.executor.executedUpTo);
     group.executor.between(() => this.#judge(), at).catch(() => (this.#isJudging = false));
   }
 
-  #weigh(machine: ComparedMachine, verdicts: readonly RowVerdict[], instanceId: number): void {
+  #weigh(machine: ComparedMachine, verdicts: readonly RowVerdict[], round: Round): void {
     const { smId } = machine;
+    const { instanceId } = round;
     const [state, results, form] = [STATE, RESULTS, FORM].map((name) =>
       verdicts.find(({ aspect }) => aspect === name),
     );
+    const fields = verdictOfFields(verdicts);
+    if (results?.kind === 'split') this.#varying.add(machine);
     if (instanceId <= (this.#agreedAt.get(machine) ?? 0)) return;
-    if (state?.kind === 'agreed') {
+    if (state?.kind === 'agreed' || fields === 'equal') {
       this.#agreedAt.set(machine, instanceId);
       this.#differences.delete(machine);
       return;
@@ -160,13 +170,33 @@ export class ReplayCheck {
     note('results');
     // A result may also name its process. So without a hash, only an edit of the class is held against the replay.
     const isEdited = before.code[smId] !== machine.code;
-    if ((machine.lacksHash || machine.isLarge) && isEdited && form?.kind === 'agreed') note('proof');
+    if (!(machine.lacksHash || machine.isLarge) || !isEdited || form?.kind !== 'agreed') return;
+    if (fields === 'outvoted') return note('proof');
+    // A replay has no `smCtx`. Another voter with the same results shows that they did not depend on it.
+    if (results.majority.length === 1 && round.hasAny(smId, CONTEXT)) return;
+    if (this.#driftOf(machine, before.boot).shows(round, verdicts)) note('drift');
+  }
+
+  #driftOf(machine: ComparedMachine, boot: number | undefined): NumberDrift {
+    const known = this.#drifts.get(machine);
+    if (known !== undefined && known.boot === boot) return known.drift;
+    const drift = new NumberDrift();
+    this.#drifts.set(machine, { boot, drift });
+    return drift;
+  }
+
+  /** The round that shows that the past has changed, if there is one. */
+  #verdictOn(machine: ComparedMachine): number | undefined {
+    const { state, results, drift, proof } = this.#differences.get(machine) ?? {};
+    return (
+      proof ?? (results === undefined ? undefined : state) ?? (this.#varying.has(machine) ? undefined : drift)
+    );
   }
 
   #judge(): void {
     this.#isJudging = false;
-    for (const [machine, differences] of this.#differences) {
-      const instanceId = verdictOf(differences);
+    for (const machine of this.#differences.keys()) {
+      const instanceId = this.#verdictOn(machine);
       if (instanceId !== undefined) this.#comparers.forks.changedPast(machine, instanceId);
     }
   }
@@ -191,6 +221,7 @@ export class ReplayCheck {
   forget(): void {
     this.#rounds = [];
     this.#differences.clear();
+    this.#drifts.clear();
   }
 
   get #machines(): ComparedMachine[] {

@@ -1,7 +1,7 @@
 /**
  * What follows if the replicas of a machine on bytes have returned different results. That proves nothing, since a result may
  * name its node. So the states are compared, and they decide. If they cannot be compared, the results are reported as a fork,
- * and stop the replica if no correct program could have caused them (result-evidence.ts).
+ * and stop the replica only with a second witness (result-evidence.ts).
  */
 
 import type { ForkStatus } from '../../api/fork-types.ts';
@@ -32,7 +32,8 @@ interface Comparers {
 }
 
 /** A replica that is outvoted does not wait for the rest that weaker evidence has caused. */
-const restKeyOf = ({ smId, evidence }: ComparedMachine): string => `${smId}/${evidence.proof !== undefined}`;
+const restKeyOf = ({ smId, evidence }: ComparedMachine): string =>
+  `${smId}/${evidence.isOutvoted}/${evidence.restsOnFiles}`;
 
 export class ResultChecks {
   checkpoints: AuditedCheckpoints | undefined;
@@ -86,7 +87,7 @@ export class ResultChecks {
     }
   }
 
-  /** Call if no checkpoint can decide. Returns whether the results alone have outvoted this replica. */
+  /** Call if no checkpoint can decide. Returns whether the results and their witness have outvoted this replica. */
   #stopIfOutvoted(machine: ComparedMachine): boolean {
     const { forks } = this.#comparers;
     const { smId, evidence } = machine;
@@ -148,7 +149,7 @@ export class ResultChecks {
   async #dependsOnContext({ smId, evidence }: ComparedMachine, round: Round): Promise<boolean> {
     if (!round.hasAny(smId, CONTEXT)) return false;
     const isKnown = (): boolean =>
-      round.isOver || evidence.proof !== undefined || evidence.variesByNode || evidence.variesAtProposer;
+      round.isOver || evidence.isOutvoted || evidence.variesByNode || evidence.variesAtProposer;
     for (let ms = 0; ms < CONTEXT_PATIENCE_MS && !isKnown(); ms += STAGGER_MS)
       await sleep(this.#parts.clock, STAGGER_MS);
     return evidence.variesAtProposer && !evidence.variesByNode;

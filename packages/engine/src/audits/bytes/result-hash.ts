@@ -31,6 +31,8 @@ export interface HashedResults {
   readonly hash: string;
   /** A hash of the types, keys and texts in the results. Results that differ only in numbers and booleans have the same form. */
   readonly form: string;
+  /** As the aspect `NUMBERS`. */
+  readonly numbers: string;
   /** By the id of the proposing node. */
   readonly byProposer: ReadonlyMap<number, Readonly<ProposerResults>>;
   /** Whether an operation had an `smCtx`, which only its proposer has. */
@@ -43,6 +45,8 @@ export class ResultHash {
   hadInstance = false;
   #hash = 0;
   #form = 0;
+  #numbers = 0;
+  #hashed = 0;
   #byProposer = new Map<number, ProposerResults>();
   #hadContext = false;
   #large = 0;
@@ -53,6 +57,7 @@ export class ResultHash {
     this.count++;
     this.#hadContext ||= hadContext;
     if (this.#large === LARGE_MAX) return;
+    this.#hashed++;
     this.#valuesLeft = VALUES_MAX;
     try {
       const hash = this.#of(result);
@@ -73,10 +78,11 @@ export class ResultHash {
       count: this.count,
       hash: `${this.#hash}`,
       form: `${this.#form}`,
+      numbers: `${this.#numbers}/${this.#hashed}`,
       byProposer: this.#byProposer,
       hadContext: this.#hadContext,
     };
-    this.count = this.#hash = this.#form = this.#large = 0;
+    this.count = this.#hash = this.#form = this.#numbers = this.#hashed = this.#large = 0;
     this.#byProposer = new Map();
     this.#hadContext = false;
     return taken;
@@ -88,11 +94,11 @@ export class ResultHash {
     if (typeof value === 'number') {
       this.#inForm(NUMBER);
       FLOAT.setFloat64(0, value + 0);
-      return Number.isNaN(value) ? 1 : mix(mix(2, FLOAT.getInt32(0)), FLOAT.getInt32(4));
+      return this.#inNumbers(Number.isNaN(value) ? 1 : mix(mix(2, FLOAT.getInt32(0)), FLOAT.getInt32(4)));
     }
     if (typeof value === 'string') return this.#inForm(this.#ofBytes(value));
     this.#inForm(typeof value === 'bigint' ? BIGINT : typeof value === 'boolean' ? BOOLEAN : OTHER);
-    if (typeof value === 'bigint') return this.#ofBytes(`${value}`);
+    if (typeof value === 'bigint') return this.#inNumbers(this.#ofBytes(`${value}`));
     if (typeof value !== 'object' || value === null) return value === true ? 3 : value === false ? 4 : 0;
     if (Array.isArray(value)) return this.#ofArray(value);
     const prototype: unknown = Object.getPrototypeOf(value);
@@ -107,6 +113,11 @@ export class ResultHash {
   /** Adds a hash to the form, in which the order does not count, and returns that hash. */
   #inForm(hash: number): number {
     this.#form = (this.#form + hash) | 0;
+    return hash;
+  }
+
+  #inNumbers(hash: number): number {
+    this.#numbers = (this.#numbers + hash) | 0;
     return hash;
   }
 
