@@ -100,7 +100,7 @@ export const ADVICE = {
 
   // Backups
   'slot in conflict': {
-    file: 'engine/src/slots/slot-owners.ts',
+    file: 'sm-base/src/cluster/slot-advice.ts',
     says: 'After a repair or a partial restore',
   },
   'checkpoint ahead': { file: 'backups/src/backups/old-group.ts', says: 'make a new one' },

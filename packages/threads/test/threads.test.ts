@@ -117,7 +117,7 @@ describe('a node with two threads', () => {
   test('a class gets the options and the kind of its group', async () => {
     await node.createGroup({ groupIdx: 5, members: [1], kind: 'special' });
     await propose(5, 'add');
-    expect(await read(5, 'given')).toEqual(['special', { size: 1 }, false]);
+    expect(await read(5, 'given')).toEqual(['special', { size: 1 }, true]);
   });
 
   test('the groups of a thread that ends recover from checkpoint and log', async () => {
@@ -180,7 +180,7 @@ test('TestCluster runs the same module without threads', async () => {
   expect((await cluster.complete(node.read(0, STORED, 'count'))).result).toBe(1);
   expect((await cluster.complete(node.read(0, MEMORY, 'thread'))).result).toBe(0);
   await cluster.complete(node.propose(0, Uint8Array.of(1), MEMORY));
-  expect((await cluster.complete(node.read(0, MEMORY, 'given'))).result).toEqual(['', undefined, false]);
+  expect((await cluster.complete(node.read(0, MEMORY, 'given'))).result).toEqual(['', undefined, true]);
   await cluster.close();
 });
 

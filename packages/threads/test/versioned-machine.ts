@@ -8,7 +8,7 @@ export class Versions extends StateMachine {
   readonly #seen: unknown[] = [];
 
   override [CHECK_VALUE](value: Uint8Array): void {
-    if (value.length > 0) throw new Error(Buffer.isBuffer(value) ? 'it is a Buffer' : 'it is not empty');
+    if (value.length > 0) throw new Error(Buffer.isBuffer(value) ? 'it is not empty' : 'it is no Buffer');
   }
 
   execute(_value: Uint8Array, { version }: ExecuteContext): void {

@@ -1,6 +1,7 @@
 /** `gaios slots`: shows where the keys of a `StateMachine` are, and moves them between groups (docs/reference/slots.md). */
 
-import { bytesText, CONFLICT_ADVICE, conflictLines } from '@gaios/engine/internal';
+import { bytesText, conflictLines } from '@gaios/engine/internal';
+import { CONFLICT_ADVICE } from '@gaios/sm-base/internal';
 import { slotOfKey } from '@gaios/machine/caller';
 import type { AnswerOf } from '@gaios/operations/internal';
 import type { LeftSlot, SlotMove } from '@gaios/services/internal';

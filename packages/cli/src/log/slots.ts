@@ -1,13 +1,13 @@
 /** Compares the tables of slots in repaired folders, since a repair may take one group of a move further back than the other. */
 
 import {
-  CONFLICT_ADVICE,
   conflictLines,
   OfflineState,
   slotConflicts,
   type SlotConflict,
   type SlotTable,
 } from '@gaios/engine/internal';
+import { CONFLICT_ADVICE } from '@gaios/sm-base/internal';
 import type { GroupLog } from '@gaios/backups/restore/internal';
 import { withLogFolder } from './folder.ts';
 

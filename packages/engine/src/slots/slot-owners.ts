@@ -106,6 +106,3 @@ export const conflictLines = (conflicts: readonly SlotConflict[]): string[] => {
     return `groups ${owners.join(' and ')} each own ${slots}, and group ${owners[0]} was the last to receive the data`;
   });
 };
-
-export const CONFLICT_ADVICE =
-  'Run `gaios slots assign` (docs/reference/slots.md, "After a repair or a partial restore")';

@@ -1,6 +1,6 @@
 /** The problems of slots, as `gaios status` and the console tell them. */
 
-import { CONFLICT_ADVICE } from '@gaios/engine/internal';
+import { CONFLICT_ADVICE } from '@gaios/sm-base/internal';
 import type { GroupStatus } from '@gaios/services/internal';
 
 export type SlotsOfGroup = Pick<GroupStatus, 'groupIdx' | 'slotProblems'>;

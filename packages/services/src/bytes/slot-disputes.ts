@@ -5,7 +5,8 @@
 
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
-import { CONFLICT_ADVICE, disputesOf, sleep, type ServedGroup, type SlotTable } from '@gaios/engine/internal';
+import { disputesOf, sleep, type ServedGroup, type SlotTable } from '@gaios/engine/internal';
+import { CONFLICT_ADVICE } from '@gaios/sm-base/internal';
 import type { MachinesContext } from '../machines/context.ts';
 import { persist } from './slot-moves.ts';
 import type { SlotSurvey } from './slot-survey.ts';

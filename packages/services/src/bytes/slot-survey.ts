@@ -3,16 +3,8 @@
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
 import type { Timer } from '@gaios/sm-base';
-import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
-import {
-  CONFLICT_ADVICE,
-  conflictLines,
-  initialRow,
-  ownersOf,
-  sleep,
-  slotConflicts,
-  timeLeft,
-} from '@gaios/engine/internal';
+import { CONFLICT_ADVICE, SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
+import { conflictLines, initialRow, ownersOf, sleep, slotConflicts, timeLeft } from '@gaios/engine/internal';
 import type { SlotConflict, SlotRow, SlotRows, TimeLeft } from '@gaios/engine/internal';
 import type { SlotReport } from '../api/slot-types.ts';
 import type { MachinesContext } from '../machines/context.ts';

@@ -2,9 +2,8 @@
 
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
-import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
+import { CONFLICT_ADVICE, SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
 import {
-  CONFLICT_ADVICE,
   conflictLines,
   GROUP_COUNT_MAX,
   sleep,
