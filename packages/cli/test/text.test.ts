@@ -1,4 +1,4 @@
-/** Text from outside, such as the error of a state machine, cannot control the terminal or forge a line. */
+/** Text from outside, such as the reason for a stall, cannot control the terminal or forge a line. */
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -15,8 +15,7 @@ afterEach(closeAll);
 class Broken extends StateMachine {
   readonly smId = 1;
   execute(): never {
-    // The status shows the message of a disk's error, but of no other.
-    throw Object.assign(new Error(RAW), { code: 'SQLITE_IOERR' });
+    throw new Error('no');
   }
 }
 
@@ -42,9 +41,12 @@ const answering = async (status: number, body: string, headers = {}): Promise<st
 };
 
 test.each(['status', 'ready'])(
-  '%s shows the error of a machine as text; its JSON keeps it',
+  '%s shows the reason for a stall as text; its JSON keeps it',
   async (command) => {
-    const args = [command, '--admin', (await stalledNode()).adminAddress ?? ''];
+    // A node hides what its machine has thrown, so the test puts the text into the node's answer.
+    const answer = await fetch(`http://${(await stalledNode()).adminAddress}/${command}`);
+    const text = (await answer.text()).replaceAll("see the node's log", JSON.stringify(RAW).slice(1, -1));
+    const args = [command, '--admin', await answering(answer.status, text)];
     expect((await gaios(args)).out).toContain(SHOWN);
     const { out } = await gaios([...args, '--json']);
     expect(out).toContain(SHOWN);
