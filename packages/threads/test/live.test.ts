@@ -10,6 +10,6 @@ test('a query on a thread can be watched', async () => {
   const next = watcher.next();
   await cluster.advance(200);
   await cluster.complete(cluster.node(2).propose(0, Uint8Array.of(1), 1));
-  expect((await cluster.complete(next, 1_000)).value).toEqual(['Uint8Array']);
+  expect((await cluster.complete(next, 1_000)).value).toEqual(['Buffer']);
   await cluster.close();
 });
