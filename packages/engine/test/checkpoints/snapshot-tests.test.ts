@@ -92,6 +92,53 @@ describe('a wrong snapshot', () => {
       this.onChange = onChange;
     }
   }
+  class Logs extends Forgets {
+    #logger;
+    constructor(logger) {
+      super();
+      this.#logger = logger;
+    }
+    async loadSnapshot(groupIdx, bytes) {
+      await super.loadSnapshot(groupIdx, bytes);
+      this.#logger.info('loaded');
+    }
+  }
+  class LogsInPublic extends Forgets {
+    logger = { info() {} };
+    async loadSnapshot(groupIdx, bytes) {
+      await super.loadSnapshot(groupIdx, bytes);
+      this.logger.info('loaded');
+    }
+  }
+  class DropsPrivate extends Orders {
+    #orders = [];
+    execute() {
+      return this.#orders.push(1);
+    }
+    beginSnapshot() {
+      return snapshotOf(this.#orders);
+    }
+    async loadSnapshot(_, bytes) {
+      this.#orders = (await json(bytes)).slice(1);
+    }
+  }
+  class OnlySaves extends Orders {
+    async loadSnapshot(_, bytes) {
+      [this.orders] = await json(bytes);
+    }
+  }
+  class Nests extends Orders {
+    state = { names: new Map() };
+    execute() {
+      return this.state.names.set(this.state.names.size, true).size;
+    }
+    beginSnapshot() {
+      return snapshotOf(this.state);
+    }
+    async loadSnapshot(_, bytes) {
+      this.state = { names: new Map(Object.entries((await json(bytes)).names)) };
+    }
+  }
   const only = new Forgets();
 
   test.each([
@@ -99,7 +146,12 @@ describe('a wrong snapshot', () => {
     ['forgets a private field', () => new Private(), 'another stateHash'],
     ['has a constructor with arguments', () => new WithArguments('a', () => {}), 'another stateHash'],
     ['is the only object', () => only, 'another stateHash'],
-    ['drops a record without a hash', () => new DropsLast(), 'the field `orders`'],
+    ['drops a record without a hash', () => new DropsLast(), 'loses more'],
+    ['drops a private record without a hash', () => new DropsPrivate(), 'loses more'],
+    ['saves a field that it does not load', () => new OnlySaves(), 'the field `nextId`'],
+    ['has a Map within its state', () => new Nests(), 'the field `state`, since JSON.stringify'],
+    ['has a logger in a field', () => new LogsInPublic(), 'another stateHash'],
+    ['is given a logger', () => new Logs({ info() {} }), 'another stateHash'],
     ['gives a Map to JSON.stringify', () => new Stringifies(), 'the field `names`'],
     ['throws', () => new Throws(), 'throws when it loads'],
   ])('that %s loses nothing, and the advice works', async (_, make, why) => {
@@ -249,6 +301,132 @@ describe('a correct program', () => {
     }
     await works(() => new Outside());
     expect(loads).toBe(0);
+  });
+
+  test.each([
+    ['a Map', () => new Map(), undefined],
+    [
+      'a Map that a replacer drops',
+      () => new Map(),
+      (_, value) => (value instanceof Map ? undefined : value),
+    ],
+    ['an object', () => ({}), undefined],
+  ])('may have %s as a cache within the state that it stringifies', async (_, newCache, replacer) => {
+    class Caches extends Orders {
+      state = { orders: [], cache: newCache() };
+      execute() {
+        const { orders: all, cache } = this.state;
+        if (cache instanceof Map) cache.set(all.length, true);
+        else cache[all.length] = true;
+        return all.push(all.length + 1);
+      }
+      query() {
+        return this.state.orders;
+      }
+      beginSnapshot() {
+        return snapshotOf(JSON.parse(JSON.stringify(this.state, replacer)));
+      }
+      async loadSnapshot(_groupIdx, bytes) {
+        this.state = { ...(await json(bytes)), cache: newCache() };
+      }
+    }
+    await works(() => new Caches());
+  });
+
+  test('may save a header and tombstones that it does not load', async () => {
+    class Compacts extends Orders {
+      lastInstance = 0;
+      rows = [];
+      execute(_, { instanceId }) {
+        this.lastInstance = instanceId;
+        this.rows.push(null, instanceId);
+        return super.execute();
+      }
+      beginSnapshot() {
+        return snapshotOf([this.orders, this.nextId, this.rows, this.lastInstance]);
+      }
+      async loadSnapshot(_, bytes) {
+        [this.orders, this.nextId, this.rows] = await json(bytes);
+        this.rows = this.rows.filter((row) => row !== null);
+      }
+    }
+    await works(() => new Compacts());
+  });
+
+  test('may have private methods that a compiler has rewritten', async () => {
+    const instances = new WeakSet();
+    class Compiled extends Hashed {
+      constructor() {
+        super();
+        instances.add(this);
+      }
+      loadSnapshot(groupIdx, bytes) {
+        if (!instances.has(this)) throw new TypeError('cannot read a private member');
+        return super.loadSnapshot(groupIdx, bytes);
+      }
+    }
+    await works(() => new Compiled());
+  });
+
+  test('may empty a queue that Gaios cannot copy', async () => {
+    let isEndless = false;
+    class Drains extends Hashed {
+      queue = { isEmpty: () => true };
+      loadSnapshot(groupIdx, bytes) {
+        for (let turns = 0; this.queue.isEmpty() !== true; turns++) if ((isEndless ||= turns > 2e6)) break;
+        return super.loadSnapshot(groupIdx, bytes);
+      }
+    }
+    await works(() => new Drains());
+    expect(isEndless).toBe(false);
+  });
+
+  describe('may show its state outside the object, where a test must not replace it', () => {
+    let shown;
+    const show = (rows) => (shown = rows);
+    class Viewer {
+      update(rows) {
+        shown = rows;
+      }
+    }
+    class Shown extends Hashed {
+      query() {
+        return shown;
+      }
+      async loadSnapshot(groupIdx, bytes) {
+        await super.loadSnapshot(groupIdx, bytes);
+        this.publish();
+      }
+    }
+    class ByMethod extends Shown {
+      publish() {
+        shown = this.orders;
+      }
+    }
+    class ByFunction extends Shown {
+      publish() {
+        show(this.orders);
+      }
+    }
+    class ByField extends Shown {
+      onLoad = show;
+      publish() {
+        this.onLoad(this.orders);
+      }
+    }
+    class ByInstance extends Shown {
+      viewer = new Viewer();
+      publish() {
+        this.viewer.update(this.orders);
+      }
+    }
+    test.each([ByMethod, ByFunction, ByField, ByInstance])('%p', (Class) =>
+      works(() => {
+        const machine = new Class();
+        machine.publish();
+        return machine;
+      }),
+    );
   });
 
   test('may have one object for all groups', async () => {

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
-import { constructsHarmlessly, writesOutside } from './class-source.ts';
+import { constructsHarmlessly } from './class-source.ts';
 
 /** The compiler of the tests would rewrite a class in this file. */
 const compiled = (source: string): unknown => runInNewContext(`(${source})`);
@@ -11,6 +11,10 @@ test.each([
   ['#a; constructor() { this.#a = new Set([1]); } // call(this)\n', true],
   ['#fee; constructor(fee) { this.#fee = fee; } execute() { return this.#fee; }', true],
   ['#zip; constructor(zip) { this.#zip = zip; } loadSnapshot() { return this.#zip; }', false],
+  ['#log; constructor({ log }) { this.#log = log; } loadSnapshot() { this.#log?.info(); }', true],
+  ['#a; constructor(a = first) { this.#a = a; } loadSnapshot() { this.#a.decode(); }', false],
+  ['#a; constructor(a) { this.#a = a ? first : second; } loadSnapshot() { this.#a.decode(); }', false],
+  ['#a = new Map(); execute(value, { nowMs }) { run(value); }', true],
   ['#a = register(this);', false],
   ['#timer = setInterval(() => {}, 10);', false],
   ['#id = ++count;', false],
@@ -22,14 +26,4 @@ test.each([
   ['constructor() { this.start(); }', false],
 ])('the class { %s } constructs harmlessly: %s', (body, expected) => {
   expect(constructsHarmlessly(compiled(`class { ${body} }`))).toBe(expected);
-});
-
-test.each([
-  ['const rows = []; for (const [key, value] of all) rows[key] = value; this.rows = rows;', false],
-  ['let text; text = await read(bytes); this.index.clear(); all.forEach((row) => row.tags.add(1));', false],
-  ['index.clear();', true],
-  ['view.current = this.state;', true],
-  ['state = await json(bytes);', true],
-])('{ %s } writes outside: %s', (body, expected) => {
-  expect(writesOutside(compiled(`async function (groupIdx, bytes) { ${body} }`))).toBe(expected);
 });

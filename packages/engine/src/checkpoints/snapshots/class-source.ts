@@ -6,41 +6,50 @@
 const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^\\'\n])*'|"(?:\\.|[^\\"\n])*"|`(?:\\.|[^\\`$])*`/g;
 /** What precedes the body of a method: its name and its parameters. */
 const METHOD_HEAD = /([#\w$]+|\[[^\]]*\])\s*\(((?:[^()]|\([^()]*\))*)\)\s*$/;
+/** The same for an arrow function in a field. */
+const ARROW_HEAD = /([#\w$]+)\s*=\s*(?:async\s*)?\(?([^()=]*)\)?\s*=>\s*$/;
+/** A `#private` member, also one that a compiler has turned into a `WeakMap` or `WeakSet` for an older target. */
+const PRIVATE =
+  /#[\w$]|\.(?:set|add)\(this\s*[,)]|(?:privateAdd|_classPrivate\w+|_class_private_\w+)\W*\(this\b/;
 /** The calls that a constructor may make. */
 const HARMLESS_CALL =
   /\b(?:super|new\s+(?:Map|Set|Array|\w+\d+Array)|Object\.create|Buffer\.alloc)\s*\(|\bnew\s+[\w$]+\s*\(\s*\)/g;
 /** Any other call, `this` as a value, and a write to anything but a field. */
 const EFFECT =
   /[\w$\])]\s*(?:\?\.)?\(|`|\bthis\b(?!\.)|\+\+|--|[^\s=!<>]\s*[-+|&?]=|(?<!\bthis)\.[\w$]+\s*=(?!=)|\]\s*=(?!=)/;
-/** An assignment, or a call that changes a collection. It captures the variable with which the target begins. */
-const WRITE =
-  /(?<![.#\w$])([a-z_$][\w$]*)(?:\.[\w$]+|\[[^\]]*\])*(?:\s*=(?![=>])|\.(?:set|add|clear|delete|splice|emit)\()/gi;
 /** The members that a test of a snapshot never calls. */
 const UNCALLED = new Set(['constructor', 'execute', 'executeBatch', 'query']);
 
-interface Method {
+export interface Method {
   readonly name: string;
   readonly parameters: string;
   readonly body: string;
 }
 
 /** The source without comments, and with all strings empty. */
-const codeOf = (code: unknown): string =>
+export const codeOf = (code: unknown): string =>
   Function.prototype.toString.call(code).replace(COMMENT_OR_STRING, (text) => (text[0] === '/' ? ' ' : "''"));
 
 /** Splits a class into its methods and the rest, which are its fields. Undefined: its braces do not match. */
-const membersOf = (code: string): { readonly fields: string; readonly methods: Method[] } | undefined => {
+export const membersOf = (
+  code: string,
+): { readonly fields: string; readonly methods: Method[] } | undefined => {
   const methods: Method[] = [];
   let [fields, depth, from, opened] = ['', 0, code.indexOf('{') + 1, 0];
-  for (const { 0: brace, index } of code.matchAll(/[{}]/g)) {
+  let parentheses = 0;
+  for (const { 0: brace, index } of code.matchAll(/[{}()]/g)) {
+    // Braces within the parameters of a method, as in `execute(value, { nowMs })`, do not begin its body.
+    if (depth === 1 && '()'.includes(brace)) parentheses += brace === '(' ? 1 : -1;
+    if (parentheses > 0 || '()'.includes(brace)) continue;
     if (brace === '{' && ++depth === 2) opened = index;
     if (brace === '{' || --depth > 1) continue;
     if (depth === 0)
       return index === code.length - 1 ? { fields: fields + code.slice(from, index), methods } : undefined;
     const before = code.slice(from, opened);
     const head = METHOD_HEAD.exec(before);
-    if (head !== null)
-      methods.push({ name: head[1]!, parameters: head[2]!, body: code.slice(opened + 1, index) });
+    const named = head ?? ARROW_HEAD.exec(before);
+    if (named !== null)
+      methods.push({ name: named[1]!, parameters: named[2]!, body: code.slice(opened + 1, index) });
     // The body of an arrow function does not run while the object is made.
     if (head !== null || /=>\s*$/.test(before)) fields += `${before.slice(0, head?.index)};`;
     else fields += code.slice(from, index + 1);
@@ -49,16 +58,20 @@ const membersOf = (code: string): { readonly fields: string; readonly methods: M
   return undefined;
 };
 
-const wordsIn = (code: string): string[] => code.match(/[#\w$]+/g) ?? [];
+export const wordsIn = (code: string): string[] => code.match(/[#\w$]+/g) ?? [];
 
 const hasEffect = (code: string): boolean => EFFECT.test(code.replace(HARMLESS_CALL, ';'));
 
 /** Whether the fields of an object are all that this class gives it. A built-in class and `#private` members add more. */
-export const hasOnlyPublicState = (Class: unknown): boolean => /^class\b(?![^]*#[\w$])/.test(codeOf(Class));
+export const hasOnlyPublicState = (Class: unknown): boolean => {
+  const code = codeOf(Class);
+  return /^class\b/.test(code) && !PRIVATE.test(code);
+};
 
 /**
  * Whether `new` does nothing in this class but give fields their values, and no `#private` field that depends on an argument
- * is used by the methods for snapshots. Gaios does not know the arguments.
+ * is used by the methods for snapshots. Gaios does not know the arguments, and passes stubs. So an argument may be used as an
+ * object, as a logger is, since a stub notices that.
  */
 export const constructsHarmlessly = (Class: unknown): boolean => {
   const code = codeOf(Class);
@@ -70,20 +83,14 @@ export const constructsHarmlessly = (Class: unknown): boolean => {
     /^\s*(?:super\s*\(|this\.[#\w$]+\s*=)(?![^]*[^=!<>]=[^=>])/.test(each);
   if (hasEffect(`${parameters};${body}`) || !statements.every(isAssignment)) return false;
   const given = parameters.trim() === '' ? [] : [...wordsIn(parameters), 'this'];
-  const used = members.methods.flatMap((each) => (UNCALLED.has(each.name) ? [] : wordsIn(each.body)));
+  const used = members.methods.flatMap((each) => (UNCALLED.has(each.name) ? [] : each.body)).join(';');
+  const [objects, values] = [/#[\w$]+(?=\??\.)/g, /#[\w$]+(?![\w$]|\??\.)/g].map(
+    (uses): string[] => used.match(uses) ?? [],
+  );
   return statements.every((statement) => {
     const [, field, value = ''] = /this\.(#[\w$]+)\s*=([^]*)/.exec(statement) ?? [];
-    return (
-      field === undefined || !used.includes(field) || !wordsIn(value).some((word) => given.includes(word))
-    );
+    if (field === undefined || !wordsIn(value).some((word) => given.includes(word))) return true;
+    const isStub = !/=|\.\.\./.test(parameters) && /^\s*(?!this\b)[\w$.]+\s*$/.test(value);
+    return !values!.includes(field) && (isStub || !objects!.includes(field));
   });
-};
-
-/** Whether a method evidently changes something that belongs neither to its object nor to itself, such as an index in its module. */
-export const writesOutside = (method: unknown): boolean => {
-  const code = codeOf(method);
-  const declarations =
-    /\b(?:const|let|var)\b\s*(?:[[{][^;]*?[\]}]\s*(?:=|of)|[\w$]+)|,\s*[\w$]+\s*=(?!=)|\([^()]*\)\s*=>|[\w$]+\s*=>|^[^)]*/g;
-  const own = new Set(['this', 'const', 'let', 'var', ...(code.match(declarations) ?? []).flatMap(wordsIn)]);
-  return [...code.matchAll(WRITE)].some(([, variable]) => !own.has(variable!));
 };

@@ -1,6 +1,6 @@
 /**
  * Finds out from its public fields whether a class without a `stateHash` has lost data in a snapshot. A cache, a counter or a
- * list of listeners differs after a load, too. So a field counts only if `beginSnapshot` is seen to treat it as state.
+ * list of listeners differs after a load, too. So a field counts only if the class is seen to treat it as state.
  */
 
 import { types } from 'node:util';
@@ -58,37 +58,20 @@ export const lacking = (
     );
   });
 
-/** Watches what the next snapshot of a new object does with the values that it lacks. It changes that object. */
-export class FieldWatch {
-  readonly #measures: readonly Measure[];
-  readonly #read = new Set<string>();
-  readonly #written = new Set<string>();
-  readonly #stringified = new Set<Measure>();
+/** Whether a load has brought back nothing at all of a whole field. Call it with one of the measures that it is `lacking`. */
+export const isUnloaded = (loaded: object, measure: Measure): boolean =>
+  measure.path.length === 1 && sizeOf(valueAt(loaded, measure)) === 0;
 
-  constructor(loaded: object, measures: readonly Measure[]) {
-    this.#measures = measures;
-    for (const measure of measures) {
-      const value = valueAt(loaded, measure);
-      if (measure.isMapOrSet !== true || !isObject(value) || 'toJSON' in value || sizeOf(value) > 0) continue;
-      Reflect.defineProperty(value, 'toJSON', { get: () => void this.#stringified.add(measure) });
-    }
-    for (const key of new Set(measures.map(({ path }) => path[0]!))) {
-      let value = fieldOf(loaded, key);
-      const get = (): unknown => (this.#read.add(key), value);
-      const set = (next: unknown): void => void (this.#written.add(key), (value = next));
-      if (Object.hasOwn(loaded, key)) Reflect.defineProperty(loaded, key, { get, set });
-    }
-  }
+/**
+ * Gives a property to each `Map` or `Set` that a load has left empty, and returns their measures. `JSON.stringify` writes such a
+ * property, but no entries. Any correct way to save a collection does the opposite.
+ */
+export const markEmptied = (loaded: object, measures: readonly Measure[]): Measure[] =>
+  measures.filter((measure) => {
+    const value = valueAt(loaded, measure);
+    if (measure.isMapOrSet !== true || !isObject(value) || sizeOf(value) > 0) return false;
+    return Reflect.defineProperty(value, 'mark', { value: {}, enumerable: true, configurable: true });
+  });
 
-  /** The field with a `Map` or `Set` that has gone to `JSON.stringify`, which writes none of its entries. */
-  get stringified(): string | undefined {
-    return [...this.#stringified][0]?.path[0];
-  }
-
-  /** A field that the snapshot has read and left as it is. `isSmaller`: the snapshot has fewer bytes than the first one. */
-  readField(isSmaller: boolean): string | undefined {
-    const counts = ({ path: [key], size }: Measure): boolean =>
-      (isSmaller || size === undefined) && this.#read.has(key!) && !this.#written.has(key!);
-    return this.#measures.find(counts)?.path[0];
-  }
-}
+/** Whether a load has taken over such a mark. So it expects the entries in the snapshot, and the collection is no cache. */
+export const hasMark = (loaded: object, measure: Measure): boolean => sizeOf(valueAt(loaded, measure)) > 0;

@@ -8,17 +8,24 @@
 
 import { types } from 'node:util';
 import { OPEN_GROUP, type SnapshotStateMachine } from '@gaios/sm-base';
-import { constructsHarmlessly, hasOnlyPublicState, writesOutside } from './class-source.ts';
+import { constructsHarmlessly, hasOnlyPublicState } from './class-source.ts';
+import { loadsOutside, LOGS } from './method-source.ts';
 
 /** Initial fields with more values than this are not copied, since that would hold up the start. */
 const VALUES_MAX = 200_000;
 /** So many bytes count as one value. */
 const VALUE_BYTES = 64;
 
+/** A stub throws after so many uses by one object. A loop that waits for it, as in `while (heap.size)`, would never end. */
+const STUB_USES_MAX = 1_000_000;
+
 type Class = new (...given: unknown[]) => SnapshotStateMachine;
 
 const isObject = (value: unknown): value is object =>
   typeof value === 'function' || (typeof value === 'object' && value !== null);
+
+const ignore = (): void => {};
+const isLog = (key: PropertyKey): boolean => typeof key === 'string' && LOGS.test(key);
 
 /** Runs no getter, and takes null for undefined. */
 const fieldOf = (owner: unknown, key: PropertyKey): unknown =>
@@ -42,6 +49,8 @@ const isAlike = (a: unknown, b: unknown): boolean =>
 class Copier {
   /** How often the stub was put in. */
   stubs = 0;
+  /** The classes of the instances that were copied. */
+  readonly classes = new Set<unknown>();
   readonly #stub: object;
   readonly #copies = new Map<object, unknown>();
   #values = 0;
@@ -73,6 +82,7 @@ class Copier {
         : types.isSet(value) && new Set();
     const classes = collection === false ? prototypes : prototypes.slice(0, -1);
     if (!classes.every(({ constructor }) => hasOnlyPublicState(constructor))) return this.#stub;
+    for (const { constructor } of classes) this.classes.add(constructor);
     const copy = Object.setPrototypeOf(collection || {}, Object.getPrototypeOf(value) as object) as object;
     const { stubs } = this;
     this.#copies.set(value, copy);
@@ -96,6 +106,7 @@ class Copier {
   /** The copy of one property. A getter may be bound to the running object. */
   field(owner: object, key: PropertyKey): PropertyDescriptor {
     const { get, set, ...field } = Reflect.getOwnPropertyDescriptor(owner, key)!;
+    if (typeof field.value === 'function' && isLog(key)) return { ...field, value: ignore };
     return { ...field, value: this.copy(get ?? set ?? field.value) };
   }
 }
@@ -105,6 +116,8 @@ export class NewObjects {
   readonly obstacle: string | undefined;
   /** Whether a new object has used a stub. What it has done then proves nothing about its class. */
   hasUsedStub = false;
+  /** The machine's class and its base classes, without those of Gaios. */
+  readonly classes: readonly unknown[];
   readonly #machine: SnapshotStateMachine;
   readonly #fields = {};
   /** The initial values of the fields in which the copy has a stub. */
@@ -112,14 +125,25 @@ export class NewObjects {
   /** The constructor that is run: that of the class, or only that of `SnapshotStateMachine`. */
   readonly #runs: Class | undefined;
   readonly #stub: object;
+  #stubUses = 0;
 
   /** Call before the machine executes or loads anything. */
   constructor(machine: SnapshotStateMachine) {
     this.#machine = machine;
-    const use = (): object => ((this.hasUsedStub = true), this.#stub);
+    const use = (): object => {
+      this.hasUsedStub = true;
+      if (++this.#stubUses > STUB_USES_MAX) throw new RangeError('a stub was used too often');
+      return this.#stub;
+    };
+    const memberOf = (key: string | symbol): unknown => {
+      if (isLog(key)) return ignore;
+      const stub = use();
+      return key === 'then' ? undefined : key === Symbol.toPrimitive ? () => 0 : stub;
+    };
     this.#stub = new Proxy(() => {}, {
-      get: (_, key) => (key === 'then' ? void use() : use()),
-      apply: () => void use(),
+      get: (_, key) => memberOf(key),
+      // Work that a load does not await would throw on undefined, and nobody could catch that.
+      apply: use,
       set: () => Boolean(use()),
       has: () => !use(),
       ownKeys: (target) => (use(), Reflect.ownKeys(target)),
@@ -128,14 +152,8 @@ export class NewObjects {
     const prototypes = prototypesOf(machine);
     const base = prototypes.findLastIndex((each) => Object.hasOwn(each, 'loadCheckpoint'));
     const own = prototypes.slice(0, Math.max(0, base));
-    const classes = own.map(({ constructor }) => constructor);
+    const classes = (this.classes = own.map(({ constructor }) => constructor));
     if (own.length === 0 || types.isProxy(machine)) this.obstacle = 'it is no object of a class';
-    else if (
-      own.some(
-        (each) => Object.hasOwn(each, 'loadSnapshot') && writesOutside(Reflect.get(each, 'loadSnapshot')),
-      )
-    )
-      this.obstacle = 'its loadSnapshot changes something outside the object';
     else if (machine[OPEN_GROUP] === undefined && classes.every(constructsHarmlessly))
       this.#runs = classes[0] as Class;
     else if (classes.every(hasOnlyPublicState)) this.#runs = prototypes[base]!.constructor as Class;
@@ -165,6 +183,7 @@ export class NewObjects {
   /** @throws what the constructor throws */
   make(): SnapshotStateMachine {
     const { hasUsedStub } = this;
+    this.#stubUses = 0;
     const { constructor } = Object.getPrototypeOf(this.#machine) as object;
     const given = Array.from({ length: constructor.length }, () => this.#stub);
     const made = Reflect.construct(this.#runs!, given, constructor) as SnapshotStateMachine;
@@ -172,7 +191,8 @@ export class NewObjects {
     for (const key of Reflect.ownKeys(this.#fields)) {
       const value: unknown = Reflect.getOwnPropertyDescriptor(made, key)?.value;
       // The constructor has made its own, such as an emitter or an arrow function.
-      if (!types.isProxy(value) && isAlike(this.#uncopied.get(key), value)) continue;
+      const first = this.#uncopied.get(key);
+      if (!types.isProxy(value) && value !== first && isAlike(first, value)) continue;
       Reflect.defineProperty(made, key, copier.field(this.#fields, key));
     }
     this.hasUsedStub = hasUsedStub;
@@ -189,9 +209,11 @@ export class NewObjects {
         if (field.value === this.#stub)
           this.#uncopied.set(key, Reflect.getOwnPropertyDescriptor(this.#machine, key)?.value);
       }
-      return undefined;
     } catch {
       return 'its initial fields are too large to be copied';
     }
+    return loadsOutside([...this.classes, ...copier.classes])
+      ? 'its loadSnapshot changes something outside the object'
+      : undefined;
   }
 }

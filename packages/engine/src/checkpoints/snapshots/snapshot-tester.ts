@@ -4,6 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import { Readable } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
 import { checkPiece, checkSnapshot, loadSnapshot } from '@gaios/checkpoint/internal';
 import {
@@ -17,7 +18,8 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { isTyped, versionOf } from '@gaios/sm-base/internal';
-import { FieldWatch, lacking, measureFields, type Measure } from './lost-fields.ts';
+import { hasMark, isUnloaded, lacking, markEmptied, measureFields, type Measure } from './lost-fields.ts';
+import { isSavedState } from './method-source.ts';
 import { NewObjects } from './new-objects.ts';
 
 /** A state takes up to this many times the size of its snapshot in memory. */
@@ -28,7 +30,7 @@ const UNPAUSED: Slices = { pause: () => undefined, hold: () => () => {} };
 export type SnapshotVerdict =
   /** `uncompared`: the fields that differ in a class without a hash. They may be caches. */
   | { readonly kind: 'passed'; readonly uncompared: readonly string[] }
-  /** The state is like the initial one, so a later snapshot has to be tested. */
+  /** The state is like the initial one, before or after the load, so a later snapshot has to be tested. */
   | { readonly kind: 'empty' }
   | { readonly kind: 'impossible'; readonly why: string }
   | { readonly kind: 'failed'; readonly why: string; readonly thrown?: string };
@@ -62,6 +64,11 @@ export const snapshotTesterOf = (machine: StateMachine, groupIdx: number): Snaps
 };
 
 const impossible = (why: string): SnapshotVerdict => ({ kind: 'impossible', why });
+
+const lacksData = ({ path }: Measure, cause = ''): SnapshotVerdict => ({
+  kind: 'failed',
+  why: `a new object that has loaded the snapshot lacks data in the field \`${printable(path[0]!)}\`${cause} (if that data is no state, add a stateHash without it)`,
+});
 
 const hasRoomFor = (snapshotBytes: number): boolean => {
   const {
@@ -140,27 +147,57 @@ class LocalTester implements SnapshotTester {
   async #load(
     made: SnapshotStateMachine,
     pieces: AsyncIterable<Uint8Array>,
-    { instanceId, size, sha256 }: WrittenSnapshot,
+    written: WrittenSnapshot,
     slices: Slices,
   ): Promise<SnapshotVerdict> {
     const initial = measureFields(made);
-    await loadSnapshot(made, pieces, { groupIdx: this.#groupIdx, instanceId, size, slices, at: this.#at });
+    await this.#loadInto(made, pieces, written, slices);
     if (this.#hash !== undefined) {
       if (this.#hash === (await this.#hashOf(made, slices))) return { kind: 'passed', uncompared: [] };
       return { kind: 'failed', why: 'a new object that has loaded the snapshot has another stateHash' };
     }
-    const measures = lacking(this.#fields, initial, made);
-    if (measures.length === 0) return { kind: 'passed', uncompared: [] };
-    const watch = new FieldWatch(made, measures);
-    const again = await this.#snapshotOf(made, this.#at, slices);
-    const lost = again.sha256 === sha256 ? undefined : watch.readField(again.size < size);
-    const field = watch.stringified ?? lost;
-    if (field === undefined)
-      return { kind: 'passed', uncompared: [...new Set(measures.map(({ path }) => path[0]!))] };
-    const cause =
-      watch.stringified === undefined ? '' : ', since JSON.stringify writes no entries of a Map or Set';
-    const why = `a new object that has loaded the snapshot lacks data in the field \`${printable(field)}\`${cause} (if that data is no state, add a stateHash without it)`;
-    return { kind: 'failed', why };
+    return this.#judge(made, lacking(this.#fields, initial, made), written, slices);
+  }
+
+  /**
+   * Judges a class without a hash by a second round of saving and loading. A correct load may drop a cache, a header or
+   * tombstones that the snapshot has. But it drops nothing more the second time, and does not look for the cache's entries.
+   */
+  async #judge(
+    loaded: SnapshotStateMachine,
+    lacks: readonly Measure[],
+    written: WrittenSnapshot,
+    slices: Slices,
+  ): Promise<SnapshotVerdict> {
+    const passed = { kind: 'passed', uncompared: [...new Set(lacks.map(({ path }) => path[0]!))] } as const;
+    const unloaded = lacks.find(
+      (each) => isUnloaded(loaded, each) && isSavedState(this.#objects.classes, each.path[0]!),
+    );
+    const marked = markEmptied(loaded, lacks);
+    const pieces: Uint8Array[] = [];
+    const second = await this.#snapshotOf(loaded, this.#at, slices, pieces);
+    if (second.sha256 === written.sha256) return passed;
+    const cause = ', since JSON.stringify writes no entries of a Map or Set';
+    if (unloaded !== undefined) return lacksData(unloaded, marked.includes(unloaded) ? cause : '');
+    if ((marked.length === 0 && second.size >= written.size) || !hasRoomFor(second.size)) return passed;
+    const reloaded = this.#objects.make();
+    await this.#loadInto(reloaded, Readable.from(pieces), { ...written, ...second }, slices);
+    const stringified = marked.find((each) => hasMark(reloaded, each));
+    if (stringified !== undefined) return lacksData(stringified, cause);
+    const third = await this.#snapshotOf(reloaded, this.#at, slices);
+    // A mark has made the second snapshot larger.
+    if (marked.length === 0 && third.size < second.size)
+      return { kind: 'failed', why: 'each load into a new object loses more of the state' };
+    return third.sha256 === (await this.#initial)?.sha256 ? { kind: 'empty' } : passed;
+  }
+
+  async #loadInto(
+    machine: SnapshotStateMachine,
+    pieces: AsyncIterable<Uint8Array>,
+    { instanceId, size }: WrittenSnapshot,
+    slices: Slices,
+  ): Promise<void> {
+    await loadSnapshot(machine, pieces, { groupIdx: this.#groupIdx, instanceId, size, slices, at: this.#at });
   }
 
   /** Undefined if the machine has no hash, or returns none. */
@@ -181,16 +218,19 @@ class LocalTester implements SnapshotTester {
     }
   }
 
+  /** Adds the bytes to `kept`, if that is given. */
   async #snapshotOf(
     machine: SnapshotStateMachine,
     at: StateContext,
     slices: Slices,
+    kept?: Uint8Array[],
   ): Promise<SnapshotDigest> {
     const hash = createHash('sha256');
     let size = 0;
     for await (const piece of checkSnapshot(machine.beginSnapshot(this.#groupIdx, slices, at)).bytes) {
       hash.update(checkPiece(piece));
       size += piece.length;
+      kept?.push(Buffer.from(piece));
     }
     return { size, sha256: hash.digest('hex') };
   }
