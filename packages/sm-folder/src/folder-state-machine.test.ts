@@ -136,6 +136,24 @@ test('a copy without files is no checkpoint', async () => {
   expect([await add(idle, 2), await add(elsewhere, 2)]).toEqual([1, 1]);
 });
 
+test.each([
+  [true, 'made'],
+  [false, 'the copy lacks the last writes'],
+])('a copy that has the last write: %s', async (isFlushed, outcome) => {
+  class Copies extends Sum {
+    flushed = '';
+    protected override copyStore(db: Db, folder: string) {
+      writeFileSync(join(folder, 'data'), isFlushed ? readFileSync(db.file) : this.flushed);
+    }
+  }
+  const machine = await opened(Copies);
+  await add(machine, 1);
+  machine.flushed = readFileSync(machine['store'].file, 'utf8');
+  await add(machine, 2);
+  const locked = machine.lockCheckpointState(0, 2).then(() => 'made', String);
+  expect([await locked, await add(machine, 3)]).toEqual([expect.stringContaining(outcome), 3]);
+});
+
 test('it needs a directory, and serves one group', async () => {
   expect(() => new Sum({ directory: '' })).toThrow('Sum needs the option `directory`');
   await expect((await opened(Sum))[OPEN_GROUP](1)).rejects.toThrow('is already open');

@@ -21,7 +21,7 @@ import {
   type StateFiles,
 } from '@gaios/sm-base/internal';
 import { completeUpTo, decodePosition, encodePosition, endOf, isAfter, type Position } from './position.ts';
-import { copyFiles, filesIn, StoreFolder } from './store-folder.ts';
+import { bytesIn, copyFiles, filesIn, StoreFolder } from './store-folder.ts';
 import { StoreLock } from './store-lock.ts';
 
 /** The copy of the store for one checkpoint. */
@@ -33,6 +33,9 @@ interface Copy {
   /** The node's slices, which are known from `lockCheckpointState` on. */
   slices?: Slices | undefined;
 }
+
+/** A larger copy is not tested, since the group waits while it is opened, and while the store is opened again. */
+const TESTED_BYTES_MAX = 16 * 2 ** 20;
 
 const nothing = (): void => {};
 
@@ -57,6 +60,7 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
   #copying: Promise<void> = Promise.resolve();
   /** The checkpoints that have yet to be unlocked. The node has given up all but the last. */
   #checkpoints = 0;
+  #hasTestedCopy = false;
 
   /** The store is in a folder below `directory`, which is named after the group and the `smId`. */
   constructor(options: { readonly directory: string }) {
@@ -202,10 +206,12 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
     const isPinned = this.#copy?.isLocked === false;
     if (!isPinned) this.pinCheckpointState(groupIdx, executedUpTo);
     const copy = Object.assign(this.#copy as Copy, { isLocked: true, slices });
-    await copy.made.catch((error: unknown) => {
-      if (!isPinned) this.unlockCheckpointState();
-      throw error;
-    });
+    await copy.made
+      .then((instanceId) => this.#testCopy(copy, instanceId))
+      .catch((error: unknown) => {
+        if (!isPinned) this.unlockCheckpointState();
+        throw error;
+      });
   }
 
   override async getCheckpointState(): Promise<CheckpointFiles> {
@@ -376,6 +382,29 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
     // A store holds at least its position. An empty checkpoint would replace the log, and could never be loaded.
     if ((await filesIn(folder.copy)).length === 0) throw this.#emptyCopyError();
     return instanceId;
+  }
+
+  /**
+   * Opens the first copy that `copyStore` has made, as a load would, before it replaces any log. The store is closed meanwhile,
+   * since a class may keep what `openStore` makes in its fields or its module.
+   */
+  async #testCopy(copy: Copy, instanceId: number): Promise<void> {
+    if (this.copyStore === undefined || this.#hasTestedCopy || !copy.isWanted) return;
+    const folder = this.#openFolder;
+    const testing = this.#lock.exclusive(async () => {
+      if (!copy.isWanted) return;
+      if ((await bytesIn(folder.copy)) <= TESTED_BYTES_MAX) {
+        await this.#close();
+        const position = await this.#positionIn(folder.copy).finally(() => this.#open(folder));
+        if (position === undefined || completeUpTo(position) < instanceId) {
+          const detail = `the copy lacks the last writes: copyStore() of state machine ${this.smId} must copy all that applyBatch() has stored`;
+          throw new GaiosError('INVALID_ARGUMENT', detail, { facts: this.#facts });
+        }
+      }
+      this.#hasTestedCopy = true;
+    });
+    this.#copying = testing.catch(nothing);
+    await testing;
   }
 
   #emptyCopyError(): GaiosError {

@@ -28,6 +28,13 @@ export const filesIn = async (folder: string): Promise<string[]> =>
     .filter((entry) => !entry.isDirectory())
     .map(({ parentPath, name }) => relative(folder, join(parentPath, name)).replaceAll(sep, '/'));
 
+/** The size of all files below a folder. */
+export const bytesIn = async (folder: string): Promise<number> => {
+  let bytes = 0;
+  for (const name of await filesIn(folder)) bytes += (await stat(join(folder, name))).size;
+  return bytes;
+};
+
 /** Links the files that never change, where the file system allows it, and copies the others. */
 export const copyFiles = async (
   from: string,
