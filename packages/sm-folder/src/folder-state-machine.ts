@@ -395,7 +395,12 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
       if (!copy.isWanted) return;
       if ((await bytesIn(folder.copy)) <= TESTED_BYTES_MAX) {
         await this.#close();
-        const position = await this.#positionIn(folder.copy).finally(() => this.#open(folder));
+        let position: Position | undefined;
+        try {
+          position = await this.#positionIn(folder.copy);
+        } finally {
+          await this.#open(folder);
+        }
         if (position === undefined || completeUpTo(position) < instanceId) {
           const detail = `the copy lacks the last writes: copyStore() of state machine ${this.smId} must copy all that applyBatch() has stored`;
           throw new GaiosError('INVALID_ARGUMENT', detail, { facts: this.#facts });

@@ -330,7 +330,7 @@ describe('a correct program', () => {
         this.state = { ...(await json(bytes)), cache: newCache() };
       }
     }
-    await works(() => new Caches());
+    await expect(works(() => new Caches())).resolves.toBeUndefined();
   });
 
   test('may save a header and tombstones that it does not load', async () => {
@@ -350,7 +350,7 @@ describe('a correct program', () => {
         this.rows = this.rows.filter((row) => row !== null);
       }
     }
-    await works(() => new Compacts());
+    await expect(works(() => new Compacts())).resolves.toBeUndefined();
   });
 
   test('may have private methods that a compiler has rewritten', async () => {
@@ -365,15 +365,15 @@ describe('a correct program', () => {
         return super.loadSnapshot(groupIdx, bytes);
       }
     }
-    await works(() => new Compiled());
+    await expect(works(() => new Compiled())).resolves.toBeUndefined();
   });
 
   test('may empty a queue that Gaios cannot copy', async () => {
     let isEndless = false;
     class Drains extends Hashed {
-      queue = { isEmpty: () => true };
+      queue = { size: () => 0 };
       loadSnapshot(groupIdx, bytes) {
-        for (let turns = 0; this.queue.isEmpty() !== true; turns++) if ((isEndless ||= turns > 2e6)) break;
+        for (let turns = 0; this.queue.size() !== 0; turns++) if ((isEndless ||= turns > 2e6)) break;
         return super.loadSnapshot(groupIdx, bytes);
       }
     }
@@ -420,13 +420,12 @@ describe('a correct program', () => {
         this.viewer.update(this.orders);
       }
     }
-    test.each([ByMethod, ByFunction, ByField, ByInstance])('%p', (Class) =>
-      works(() => {
-        const machine = new Class();
-        machine.publish();
-        return machine;
-      }),
-    );
+    test.each([ByMethod, ByFunction, ByField, ByInstance])('%p', async (Class) => {
+      const machine = new Class();
+      machine.publish();
+      await works(() => machine);
+      expect(shown).toBe(machine.orders);
+    });
   });
 
   test('may have one object for all groups', async () => {

@@ -90,7 +90,10 @@ class Copier {
       for (const [key, each] of value) Map.prototype.set.call(copy, this.copy(key), this.copy(each));
     if (types.isSet(value)) for (const each of value) Set.prototype.add.call(copy, this.copy(each));
     const keys = Reflect.ownKeys(value);
-    for (const key of keys) Reflect.defineProperty(copy, key, this.field(value, key));
+    for (const key of keys) {
+      const logs = isLog(key) && typeof fieldOf(value, key) === 'function';
+      Reflect.defineProperty(copy, key, logs ? { value: ignore, enumerable: true } : this.field(value, key));
+    }
     // An instance with a callback or a handle in it may act on the world, as a timer or a client does.
     if (classes.length > 0 && this.stubs > stubs) return this.#stub;
     const isConstant =
@@ -106,7 +109,6 @@ class Copier {
   /** The copy of one property. A getter may be bound to the running object. */
   field(owner: object, key: PropertyKey): PropertyDescriptor {
     const { get, set, ...field } = Reflect.getOwnPropertyDescriptor(owner, key)!;
-    if (typeof field.value === 'function' && isLog(key)) return { ...field, value: ignore };
     return { ...field, value: this.copy(get ?? set ?? field.value) };
   }
 }
