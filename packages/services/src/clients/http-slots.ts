@@ -61,7 +61,8 @@ export class HttpSlots {
         const mayHaveLeft =
           isOfGroup(error) || (isTransient(error) && (error as GaiosError).code !== 'OVERLOADED');
         if (mayHaveLeft && !isHarmless) this.#routes.suspect(smId, at);
-        if (mayHaveLeft && isHarmless && (await this.#routes.recheck(smId, at, waiting()))) return undefined;
+        if (mayHaveLeft && isHarmless && (await this.#routes.recheck(smId, at, error, waiting())))
+          return undefined;
         throw error;
       });
       if (answer !== undefined) return answer;

@@ -61,7 +61,7 @@ export class SlotCalls {
   }
 
   async #afterFailure(call: Call, { smId, at, send }: Sent, error: unknown): Promise<unknown> {
-    if (await this.#routes.recheck(smId, at, this.#waitingFor(call))) return again(call, send);
+    if (await this.#routes.recheck(smId, at, error, this.#waitingFor(call))) return again(call, send);
     throw new CallError(error, 'not-executed');
   }
 

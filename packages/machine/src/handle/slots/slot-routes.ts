@@ -97,14 +97,24 @@ export class SlotRoutes {
     void this.#searchAnew(smId, at);
   }
 
-  /** Searches once for a slot whose group has failed a call, and resolves with `hasLeft`. `waiting` is as for `follow`. */
-  async recheck(smId: number, at: SlotLocation, waiting: Call): Promise<boolean> {
+  /**
+   * Searches for a slot whose group has failed a call with `error`, and resolves with `hasLeft`. `waiting` is as for `follow`.
+   * A group that has had a slot is unknown only after a restore. The search then goes on until it finds an owner, since the
+   * restored groups may have no leaders yet. Only that search rejects, as `follow` does.
+   */
+  async recheck(smId: number, at: SlotLocation, error: unknown, waiting: Call): Promise<boolean> {
+    const isLost = at.epoch > 0 && error instanceof GaiosError && error.code === 'UNKNOWN_GROUP';
+    const search = async (): Promise<void> => {
+      for (let failures = 0; !waiting.isOver && !this.hasLeft(smId, at); failures++) {
+        if ((await this.#searchAnew(smId, at)) !== undefined || !isLost) return;
+        await this.#rest(failures);
+      }
+    };
     waiting.wait();
-    if (this.hasLeft(smId, at)) waiting.answer(FOUND);
-    else void this.#searchAnew(smId, at).then(() => waiting.answer(FOUND));
+    void search().then(() => waiting.answer(FOUND));
     return waiting.promise.then(
       () => this.hasLeft(smId, at),
-      () => false,
+      (failure: unknown) => isLost && Promise.reject(failure),
     );
   }
 
@@ -130,16 +140,20 @@ export class SlotRoutes {
         waiting.failure = error;
       });
       if (found && !isSame(found, refused)) return;
-      await new Promise<void>((resolve) => this.#clock.setTimer(backoffMs(failures + 2), resolve));
+      await this.#rest(failures);
       // The replica that has refused a read may only lag.
       if (found && waiting.name === 'read') return;
     }
   }
 
+  #rest(failures: number): Promise<void> {
+    return new Promise((resolve) => void this.#clock.setTimer(backoffMs(failures + 2), resolve));
+  }
+
   /** Begins at the slot's first group, which exists in every history of the cluster. Never rejects. */
-  async #searchAnew(smId: number, { slot }: SlotLocation): Promise<void> {
+  async #searchAnew(smId: number, { slot }: SlotLocation): Promise<SlotLocation | undefined> {
     const groups = this.#groupsOf(smId);
-    if (groups > 0) await this.#search(smId, slot, slot % groups).catch(() => {});
+    return groups > 0 ? this.#search(smId, slot, slot % groups).catch(() => undefined) : undefined;
   }
 
   #search(smId: number, slot: number, first: number): Promise<SlotLocation | undefined> {
