@@ -7,6 +7,7 @@ import { repairOf } from 'gaios/internal';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { SlotChecker } from './checker.ts';
 import { encode, GROUPS, IndexedLists, KEYS, Lists, LISTS, slotOf } from './lists.ts';
+import { runRestore } from './restore.ts';
 
 /** It is in slot 0, which begins in group 0. */
 const KEY = KEYS[0]!;
@@ -164,6 +165,9 @@ export const slotProbes = {
         expectEqual('the list after the move', await cluster.complete(handle.read(KEY)), 'id,');
       });
     }
+  },
+  restoredSlots: async (): Promise<void> => {
+    for (const seed of [1, 13]) await runRestore(seed, () => {});
   },
   versionNotInForce: (): Promise<void> => {
     let isDeployed = false;

@@ -19,14 +19,18 @@ import { withRarerCheckpoints } from '../harness/rarer-checkpoints.ts';
 import type { WorkloadReport } from '../harness/run.ts';
 import { SlotChecker } from './checker.ts';
 import { encode, GROUPS, IndexedLists, KEYS, LATE_KEYS, Lists, LISTS, slotOf, SqliteLists } from './lists.ts';
+import { runRestore } from './restore.ts';
 
 export type SlotsName = 'slots' | 'sqlite-slots';
 
 const ID: SmId<Lists> = LISTS;
 /** The share of the tasks that a node runs, in place of a client. */
 const OF_NODES = 0.3;
-/** The share of the runs in which one voter stalls, lags, crashes or is cut off, and of those with a crash that deploy a second version. */
-const SHARES = { eachFault: 0.4, secondVersion: 0.6 };
+/**
+ * The share of the runs in which one voter stalls, lags, crashes or is cut off, of those with a crash that deploy a second
+ * version, and of those that end with a restore.
+ */
+const SHARES = { eachFault: 0.4, secondVersion: 0.6, restore: 0.2 };
 /** The share of the tasks of nodes that move the empty slots, and the slots that they name. */
 const MOVES_EMPTY = 0.15;
 const ALL_SLOTS = [...new Set([...KEYS, ...LATE_KEYS].map(slotOf))];
@@ -88,7 +92,13 @@ export const runSlots = async (
       (world) => (workload = new Workload(scenario, world, hasSecondVersion(name, scenario))),
     );
     if ((report.backups ?? 0) > 1) workload.count('backup under faults');
-    return workload.withCounts(report);
+    const restores = name === 'slots' && new SeededRandom(scenario.seed + 11).fork().chance(SHARES.restore);
+    if (!restores || report.failure !== undefined) return workload.withCounts(report);
+    const failure = await runRestore(scenario.seed, workload.count).then(
+      () => undefined,
+      ({ message }: Error) => ({ check: 'restore', message, atMs: report.simulatedMs }),
+    );
+    return workload.withCounts({ ...report, failure });
   } finally {
     for (const each of databases) each.close();
     rmSync(folder, { recursive: true, force: true });

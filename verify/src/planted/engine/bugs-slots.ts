@@ -132,6 +132,17 @@ export const slotBugs = {
       replace: 'if (isUnderWay ||',
     },
   ),
+  'place-never-goes-back': bug(
+    'slots',
+    'a handle keeps a place of the lost history, since that has a higher epoch',
+    probe('restoredSlots'),
+    {
+      file: machine('handle/slots/slot-routes'),
+      find: '(found && this.#places.set(id, found), found)',
+      replace:
+        '(found && found.epoch >= (this.#places.get(id)?.epoch ?? 0) && this.#places.set(id, found), found)',
+    },
+  ),
   'repaired-group-serves-at-once': bug(
     'slots',
     'a repaired group serves its slots before it has compared them with the other groups',
