@@ -26,8 +26,11 @@ type Fields = Record<PropertyKey, unknown>;
 export class Uncopyable {
   /** The cause, and the step to take. */
   readonly detail: string;
+  /** A handle recognizes the error by this fact, and gives its own advice. */
+  readonly facts: { readonly className: string };
 
   constructor(className: string) {
+    this.facts = { className };
     this.detail = `the result contains an instance of the class ${className}, whose private fields cannot be copied for the caller. Return plain data, or freeze the instance if it never changes`;
   }
 }

@@ -50,6 +50,27 @@ test('an instance with private fields fails its own call, and the next call work
   await expect(read()).rejects.toMatchObject(lost);
 });
 
+test.each([false, true])(
+  'a handle refuses an instance with private fields at once (frozen: %s)',
+  async (isFrozen) => {
+    class Account {
+      #cents = 0;
+      deposit() {
+        return (this.#cents += 10) > 0 && this;
+      }
+    }
+    const { cluster } = await start(isFrozen ? Object.freeze(new Account()) : new Account());
+    const handle = cluster.node(1).stateMachine(1);
+    const calls = Promise.allSettled([handle.propose(Buffer.from('hi')), handle.read(undefined)]);
+    const [{ reason: proposed }, { reason: read }] = await cluster.complete(calls);
+    expect(proposed).toMatchObject({ code: 'RESULT_LOST', outcome: 'executed' });
+    expect(proposed.message).toContain('must be plain data');
+    expect(read).toMatchObject({ code: 'NOT_ENCODABLE', retryable: false });
+    expect(read.message).toContain('Account');
+    expect(proposed.message + read.message).not.toContain('freeze');
+  },
+);
+
 test('a repeated request gets a Buffer, as the first one did', async () => {
   const { cluster, propose } = await start({});
   const options = { requestId: { clientId: 'ann', number: 1 } };

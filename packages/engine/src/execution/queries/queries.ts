@@ -139,5 +139,5 @@ export class Queries {
 
 const answer = (query: Query, instanceId: number, result: unknown): void => {
   if (!(result instanceof Uncopyable)) return query.answer(instanceId, result);
-  query.fail(new GaiosError('RESULT_LOST', result.detail, { facts: { smId: query.smId } }));
+  query.fail(new GaiosError('RESULT_LOST', result.detail, { facts: { smId: query.smId, ...result.facts } }));
 };
