@@ -135,6 +135,18 @@ test.each([
   30_000,
 );
 
+test('--check and the start refuse a class that would lose a private field, with exit code 2', async () => {
+  const counting = saved(
+    'counting.mjs',
+    `import { Orders } from '${moduleAt('orders')}';
+     export class Counting extends Orders { #count = 0; count = this.command(() => ++this.#count); }`,
+  );
+  const nodes = ['--node-id', 1, '--nodes', `1=127.0.0.1:${await freePort()}`];
+  const args = ['serve', counting, ...nodes, '--data-dir', mkdtempSync(join(folder, 'data-'))];
+  const refused = { code: 2, err: expect.stringContaining('private field #count') };
+  expect([await gaios([...args, '--check']), await gaios(args)]).toMatchObject([refused, refused]);
+}, 30_000);
+
 test.each([
   ['fixed nodes', [], 10_000],
   ['--discover', ['--discover', 'app.invalid:7100'], 0],
