@@ -1,11 +1,12 @@
 /** `gaios slots`: shows where the keys of a `StateMachine` are, and moves them between groups (docs/reference/slots.md). */
 
 import { bytesText, conflictLines } from '@gaios/engine/internal';
-import { CONFLICT_ADVICE } from '@gaios/sm-base/internal';
+import { CONFLICT_ADVICE, counted, ranges } from '@gaios/sm-base/internal';
 import { slotOfKey } from '@gaios/machine/caller';
+import { quantity } from '@gaios/operations/client/internal';
 import type { AnswerOf } from '@gaios/operations/internal';
-import type { LeftSlot, SlotMove } from '@gaios/services/internal';
-import { Option, type Command } from 'commander';
+import type { LeftSlot, MoveOptions, SlotMove } from '@gaios/services/internal';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { ableFirst, askFirst } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
@@ -31,6 +32,7 @@ interface SpreadFlags extends Flags {
 }
 
 type Report = AnswerOf<'/slots'>;
+type Wait = Parameters<NonNullable<MoveOptions['onWait']>>[0];
 
 /** Enough to create a group, or to wait for an election and then copy a slot. */
 const STEP_MS = 60_000;
@@ -45,10 +47,19 @@ const pauseOption = (): Option =>
     "how long a slot's writes may wait for its copy; then it stays (default: 5)",
   ).argParser(seconds);
 
+const size = (text: string): number => {
+  try {
+    const bytes = quantity('bytes', text);
+    if (Number.isSafeInteger(bytes) && bytes > 0) return bytes;
+  } catch {}
+  throw new InvalidArgumentError('It must be a size of at least one byte, such as 4096, 200KiB or 10MB.');
+};
+
 const rateOption = (): Option =>
-  new Option('--max-bytes-per-second <bytes>', 'limit for the copying (default: none)').argParser(
-    integer(1, Number.MAX_SAFE_INTEGER),
-  );
+  new Option(
+    '--max-bytes-per-second <size>',
+    'limit for the copying, such as 10MB (default: none)',
+  ).argParser(size);
 
 const finish = (command: Command, timeout: string, ...examples: readonly string[]): Command =>
   finishAdmin(
@@ -161,12 +172,17 @@ const registerMove: Register = (parent, io) => {
       if ((named === undefined) === (key === undefined)) throw usageError('name either a slot or a --key');
       const slot = named ?? slotOfKey(key as string, (await reportOf(flags, io)).staticGroups);
       const fields = { ...limitsOf(flags), slot, to };
-      const answer = await ask(flags, io, (client) =>
-        client.post('/slots/move', fields, patiently(io, fields.timeoutMs)),
-      ).catch((error: unknown) =>
-        error instanceof CutOffError || (error instanceof CliError && error.outcome === 'unknown')
-          ? advising('A move that has begun ends by itself. Run the same command again to wait for it')(error)
-          : Promise.reject(error),
+      const options = {
+        ...patiently(io, fields.timeoutMs),
+        ...(!flags.json && { onProgress: progressTo(io) }),
+      };
+      const answer = await ask(flags, io, (client) => client.post('/slots/move', fields, options)).catch(
+        (error: unknown) =>
+          error instanceof CutOffError || (error instanceof CliError && error.outcome === 'unknown')
+            ? advising('A move that has begun ends by itself. Run the same command again to wait for it')(
+                error,
+              )
+            : Promise.reject(error),
       );
       io.out(flags.json ? jsonLine(answer) : `Slot ${slot} is in group ${to}.\n`);
     });
@@ -209,27 +225,44 @@ const registerSpread: Register = (parent, io) => {
     command,
     'time limit for each step, besides the pause',
     'gaios slots spread --groups 16 --plan',
-    'gaios slots spread --groups 16 --max-bytes-per-second 10000000',
+    'gaios slots spread --groups 16 --max-bytes-per-second 10MB',
   );
 };
 
 /** Says the first move at once. The measurement before it is mentioned only if it takes long. */
 const progressTo = (io: CliIo): ((event: unknown) => void) => {
-  const saidMs = { measured: performance.now(), moved: -Infinity };
+  const saidMs = { measured: performance.now(), moved: -Infinity, rate: -Infinity, moves: -Infinity };
   return (event) => {
-    const { measured, moved, total } = event as { measured?: number; moved: number; total: number };
-    const verb = measured === undefined ? 'moved' : 'measured';
-    if (performance.now() < saidMs[verb] + SAY_EVERY_MS[io.isTerminal ? 'terminal' : 'log']) return;
-    saidMs[verb] = performance.now();
-    io.err(`${verb} ${measured ?? moved} of ${total} slots\n`);
+    const { measured, moved, total, wait } = event as {
+      measured?: number;
+      moved: number;
+      total: number;
+      wait?: Wait;
+    };
+    if (wait?.waitMs !== undefined && wait.waitMs < SAY_EVERY_MS.terminal) return;
+    const kind = wait?.reason ?? (measured === undefined ? 'moved' : 'measured');
+    // The line about a wait has no number that grows, so a terminal gets it as seldom as a log.
+    const everyMs = SAY_EVERY_MS[io.isTerminal && wait === undefined ? 'terminal' : 'log'];
+    if (performance.now() < saidMs[kind] + everyMs) return;
+    saidMs[kind] = performance.now();
+    io.err(
+      `${wait === undefined ? `${kind} ${measured ?? moved} of ${counted(total, 'slot')}` : waitText(wait)}\n`,
+    );
   };
+};
+
+const waitText = ({ reason, slots, waitMs = 0 }: Wait): string => {
+  const named = `${slots.length === 1 ? 'slot' : 'slots'} ${ranges(slots.toSorted((a, b) => a - b))}`;
+  return reason === 'rate'
+    ? `${named} has moved; waiting ${Math.round(waitMs / 1000)} s to keep the average within --max-bytes-per-second. A slot that takes writes is copied at full speed, because its writes wait for the copy`
+    : `waiting for the ${slots.length === 1 ? 'move' : 'moves'} of ${named} to end, because a plan needs to know where each slot is`;
 };
 
 const spreadText = (moves: readonly SlotMove[], { groups, plan }: SpreadFlags): string => {
   if (moves.length === 0)
-    return `The slots are spread over ${groups} groups already, as evenly as they can be.\n`;
-  if (plan) return `${planText(moves)}\n${moves.length} slots would move.\n`;
-  return `Moved ${moves.length} slots. They are now spread over ${groups} groups.\n`;
+    return `The slots are spread over ${counted(groups, 'group')} already, as evenly as they can be.\n`;
+  if (plan) return `${planText(moves)}\n${counted(moves.length, 'slot')} would move.\n`;
+  return `Moved ${counted(moves.length, 'slot')}. The slots are now spread over ${counted(groups, 'group')}.\n`;
 };
 
 const WHY_LEFT: Readonly<Record<LeftSlot['reason'], string>> = {

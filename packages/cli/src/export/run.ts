@@ -180,8 +180,9 @@ const writeEarlier = async (job: Job, timeMs: number, flags: ExportFlags, io: Cl
   const clients = await clientsOf(flags, io);
   // The nodes can find only typed machines.
   const found = await find(clients, job.machine, flags, io).catch((error: unknown) => {
-    const isUnknown = error instanceof CliError && error.code === 'UNKNOWN_STATE_MACHINE';
-    if (!isUnknown || flags.module === undefined || key !== undefined) throw error;
+    if (!isUnknownMachine(error)) throw error;
+    if (key !== undefined) throw withAdvice(error, 'give --module FILE, and --group in place of --key');
+    if (flags.module === undefined) throw withAdvice(error, 'add --module FILE');
   });
   const act = async (source: LogSource): Promise<Written[]> => {
     if (found !== undefined)
@@ -205,6 +206,17 @@ const find = (
   return askFirst(clients, (client) => locate(client, { query: query.toString(), signal }));
 };
 
+const isUnknownMachine = (error: unknown): error is CliError =>
+  error instanceof CliError && error.code === 'UNKNOWN_STATE_MACHINE';
+
+/** The nodes find only typed machines, and their message does not say how to export the others. */
+const withAdvice = (cause: CliError, advice: string): CliError =>
+  new CliError(`${cause.message}. To export a StateMachine, ${advice}`, {
+    code: 'UNKNOWN_STATE_MACHINE',
+    facts: cause.facts,
+    cause,
+  });
+
 /** Damage to another machine's file does not concern this export. */
 const only = (checkpoint: FoundCheckpoint, smId: number): FoundCheckpoint => {
   const files = checkpoint.manifest.files.filter((each) => each.smId === smId);
@@ -220,7 +232,10 @@ const checkIsNew = (to: string): void => {
 /** Backs up only the chosen groups. Resolves with the machine's id. */
 const backUp = async (machine: string, flags: ExportFlags, io: CliIo, idleMs: number): Promise<number> => {
   const clients = await clientsOf(flags, io);
-  const { smId, groupIdxs } = await find(clients, machine, flags, io);
+  const { smId, groupIdxs } = await find(clients, machine, flags, io).catch((error: unknown) => {
+    const advice = 'run `gaios backup`, and export by smId with --from BACKUP --module FILE';
+    throw isUnknownMachine(error) ? withAdvice(error, advice) : error;
+  });
   const onFork = (text: string): void => io.err(`warning: ${printable(text)}\n`);
   const options = { ...longCall(flags, io, idleMs), onFork };
   const sources = await adminSources(clients, options);

@@ -151,7 +151,7 @@ test('the commands move and spread slots, and HTTP and `gaios call` follow', asy
   const spread = await admin('slots', 'spread', '--groups', 4, '--concurrency', 16);
   expect([spread.err, spread.out]).toEqual([
     expect.stringMatching(/^moved 1 of \d+ slots$/m),
-    expect.stringMatching(/^Moved \d+ slots\. They are now spread over 4 groups\.\n/),
+    expect.stringMatching(/^Moved \d+ slots\. The slots are now spread over 4 groups\.\n/),
   ]);
   expect(spread.out).toMatch(/add --ignore-pins:\n.*\n *0 +1 /);
   expect((await admin('slots', 'spread', '--groups', 4)).out).toContain('already');

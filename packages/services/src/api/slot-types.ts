@@ -7,6 +7,17 @@ export interface MoveOptions extends CallOptions {
   readonly pauseMs?: number | undefined;
   /** Limits the copying. While writes wait for a copy, it runs at full speed, and the call waits afterwards. Default: no limit. */
   readonly maxBytesPerSecond?: number | undefined;
+  /**
+   * Called when the call waits, although it copies nothing. `rate`: the slots have moved faster than `maxBytesPerSecond` allows, and
+   * the call waits for `waitMs`. `moves`: a spread waits for earlier moves of these slots, and repeats this until they have ended.
+   */
+  readonly onWait?:
+    | ((wait: {
+        readonly reason: 'rate' | 'moves';
+        readonly slots: readonly number[];
+        readonly waitMs?: number;
+      }) => void)
+    | undefined;
 }
 
 export interface SlotMove {

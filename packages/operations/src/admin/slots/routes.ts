@@ -1,6 +1,6 @@
 /** `/slots`: shows where the slots of a machine are, and moves them (docs/reference/slots.md). */
 
-import { GROUP_COUNT_MAX, GROUP_MAX, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import { GROUP_COUNT_MAX, GROUP_MAX, isByProgress, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
 import type { LeftSlot, MoveOptions } from '@gaios/services/internal';
 import { RESERVED_SM_ID } from '@gaios/sm-base';
 import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
@@ -33,8 +33,10 @@ const optionsOf = ({ fields, signal }: Pick<ActionCall, 'fields' | 'signal'>) =>
   signal,
 });
 
-const moveOptionsOf = (call: ActionCall): MoveOptions => ({
+/** Only a caller that has asked for signs of life hears of waits. The command of 0.12.0 prints `counts` for every event of a spread. */
+const moveOptionsOf = (call: ActionCall, counts: object = {}): MoveOptions => ({
   ...optionsOf(call),
+  onWait: isByProgress(call.fields) ? (wait) => call.progress({ ...counts, wait }) : undefined,
   pauseMs: integerField(call.fields, 'pauseMs', 1, TIMEOUT_MAX_MS),
   maxBytesPerSecond: integerField(call.fields, 'maxBytesPerSecond', 1, Number.MAX_SAFE_INTEGER),
 });
@@ -66,14 +68,18 @@ export const slotRoutes = {
       const { source, fields, progress } = call;
       const smId = machineOf(fields, call);
       const left: LeftSlot[] = [];
+      const counts = { moved: 0, total: 0 };
       const moves = await source.spreadSlots(smId, requiredInteger(fields, 'groups', 1, GROUP_COUNT_MAX), {
-        ...moveOptionsOf(call),
+        ...moveOptionsOf(call, counts),
         concurrency: integerField(fields, 'concurrency', 1, GROUP_COUNT_MAX),
         dryRun: booleanField(fields, 'plan'),
         ignorePins: booleanField(fields, 'ignorePins'),
         onMeasure: (event) => progress({ ...event, moved: 0 }),
         onLeft: (slot) => left.push(slot),
-        onProgress: progress,
+        onProgress: (event) => {
+          Object.assign(counts, { moved: event.moved, total: event.total });
+          progress(event);
+        },
       });
       return { smId, moves, left };
     },

@@ -136,6 +136,7 @@ export class Spread {
       const count = owned.reduce((sum, { slots }) => sum + slots.length, 0);
       if (moves.length === 0) return count === staticGroups * SLOTS_PER_GROUP ? owned : undefined;
       const some = moves.slice(0, CONCURRENCY.max);
+      this.#options.onWait?.({ reason: 'moves', slots: some.map(({ slot }) => slot) });
       const rows = await Promise.all(
         some.map(({ slot, to }) => groups.row({ groupIdx: to, smId, slot }, left())),
       );
@@ -191,7 +192,8 @@ export class Spread {
     );
     if (this.#isPinned(row)) return this.#leave(slot, owner, 'pinned');
     try {
-      const settings = { pauseMs: this.#options.pauseMs, maxBytesPerSecond, renewsTimeout: true };
+      const { pauseMs, onWait } = this.#options;
+      const settings = { pauseMs, maxBytesPerSecond, onWait, renewsTimeout: true };
       await moves.move({ groupIdx: move.to, smId, slot }, this.#limits, settings);
     } catch (error) {
       if (!(error instanceof GaiosError) || error.code !== 'NOT_EXECUTED') throw error;
