@@ -24,7 +24,7 @@ export const StateMachines = ({ stateMachines }: Overview): VNode => (
                 <b>{name || '(anonymous)'}</b> <span class="muted">id {smId}</span>
               </td>
               <td>
-                {version} {upgrade && <span class="muted">({upgrade.to} is not in force yet)</span>}
+                {version} {upgrade && <span class="muted">({upgradeText(upgrade)})</span>}
               </td>
               <td>{groups}</td>
             </tr>
@@ -34,3 +34,8 @@ export const StateMachines = ({ stateMachines }: Overview): VNode => (
     </div>
   </section>
 );
+
+const upgradeText = ({ to, heldBack }: NonNullable<Overview['stateMachines'][number]['upgrade']>): string =>
+  heldBack === undefined
+    ? `${to} is not in force yet`
+    : `the migrations of ${heldBack.version} have failed; see the log of node ${heldBack.nodeId}`;

@@ -47,6 +47,7 @@ const sums = async () => {
   return found;
 };
 const inForce = () => cluster.nodes[0].status().groups[0].versions?.[0]?.inForce ?? 1;
+const heldBack = () => cluster.nodes.flatMap((node) => node.status().groups[0].versions[0].heldBack ?? []);
 const untilVersion = (version: number) => cluster.until(`version ${version}`, () => inForce() === version);
 
 const deploy = async (nodeId: number, Class: typeof First, { isEmpty = false } = {}) => {
@@ -138,6 +139,7 @@ test('a version whose step fails is held back, and the group goes on', async () 
   await add(1);
   expect([inForce(), await sums()]).toEqual([1, [21, 21, 21]]);
   expect(errors).toEqual([expect.stringMatching(/version 2 of state machine 1 is held back.*UNIQUE/)]);
+  expect(heldBack()).toEqual([2]);
   await expect(add(1, { minVersion: 2 })).rejects.toMatchObject({
     code: 'NOT_DEPLOYED',
     outcome: 'not-executed',
@@ -145,7 +147,7 @@ test('a version whose step fails is held back, and the group goes on', async () 
   });
   for (const nodeId of [1, 2, 3]) await deploy(nodeId, Doubling);
   await untilVersion(2);
-  expect(await sums()).toEqual([42, 42, 42]);
+  expect([await sums(), heldBack()]).toEqual([[42, 42, 42], []]);
 });
 
 test.each([

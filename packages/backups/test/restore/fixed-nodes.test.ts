@@ -79,6 +79,7 @@ test('a node with a new disk joins, also without the destination, but empty node
   await expect(write(empty[0], 1_500)).rejects.toBeDefined();
   for (const node of empty) {
     expect(node.status().notices.join()).toContain(`${to} has the backups of a cluster that exists`);
+    expect(node.readiness().reasons[0].text).toContain(`${to} has the backups`);
     expect(node.status().groups.map(({ chosenUpTo }) => chosenUpTo)).toEqual([0, 0]);
   }
   expect(readdirSync(to)).toEqual(before);

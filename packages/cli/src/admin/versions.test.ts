@@ -75,3 +75,19 @@ test.each([
     expect(machineVersionsText(heard as never)).toBe(text);
   },
 );
+
+test('a version whose migrations have failed is shown with the node that has the error', () => {
+  const members = [{ nodeId: 1 }, { nodeId: 2 }];
+  const heard = members.map(({ nodeId }) => {
+    const versions = [{ smId: 7, inForce: 1, own: 2, ...(nodeId === 2 && { heldBack: 2 }) }];
+    return {
+      nodeId,
+      peers: [],
+      groups: [{ groupIdx: 0, members, stateMachines: [{ smId: 7, name: '' }], versions }],
+    };
+  });
+  expect(machineVersionsText(heard as never)).toBe(
+    'State machine 7 has version 1 in group 0. Version 2 is held back, because its migrations have failed in a trial. ' +
+      'The log of node 2 has the error. Correct the step or the rows.\n',
+  );
+});

@@ -33,12 +33,18 @@ export const stateMachineLine = ({ smId, name, version, groups, upgrade }: State
   const where = `${groups.length === 1 ? 'group' : 'groups'} ${shortRanges(groups)}`;
   const has = `State machine ${smId}${name ? ` (${name})` : ''} has version ${version} in ${where}.`;
   if (upgrade === undefined) return has;
-  const { to, waitsFor, unheard } = upgrade;
+  const { to, waitsFor, unheard, heldBack } = upgrade;
+  const reasons = [
+    ...(heldBack === undefined
+      ? []
+      : [
+          `Version ${heldBack.version} is held back, because its migrations have failed in a trial. The log of node ${heldBack.nodeId} has the error. Correct the step or the rows.`,
+        ]),
+    ...(waitsFor.length > 0 ? [`Version ${to} waits until it runs on ${nodesText(waitsFor)}.`] : []),
+  ];
   const sentences = [
     has,
-    waitsFor.length > 0
-      ? `Version ${to} waits until it runs on ${nodesText(waitsFor)}.`
-      : `Version ${to} is not in force yet.`,
+    ...(reasons.length > 0 ? reasons : [`Version ${to} is not in force yet.`]),
     ...(unheard.length > 0 ? [`It may wait for ${nodesText(unheard)} (not asked, or no answer).`] : []),
   ];
   return sentences.join(' ');

@@ -110,6 +110,15 @@ test('a dead node of three cannot be drained, and long lists of groups are cut',
   expect(out).toContain('on an empty folder, but only if `gaios disk check 3` passes');
 });
 
+test('nodes that have no cluster yet do not deny the backups that they wait beside', async () => {
+  const backups = { to: '/backups', everyMs: 60_000 };
+  const answers = statuses({ nodes: 3, groups: 1 }).map((each) => ({ ...each, backups }));
+  expect((await status(answers)).out).toContain('No complete backup is known at /backups');
+  const { out } = await status(withGroups(answers, () => ({ gid: 0 })));
+  expect(out).toContain('No new backup goes to /backups until the cluster runs');
+  expect(out).not.toContain('No complete backup');
+});
+
 test('absent learners are no problem, and get one line', async () => {
   const answers = statuses({ nodes: 3, groups: 1, gone: range(32, 4), autopilot: { state: 'idle' } });
   const { code, out } = await status(answers, '--check');

@@ -71,6 +71,8 @@ export interface CheckpointStatus {
   readonly replayer?: { readonly instanceId: number; readonly paused: boolean };
   /** The machines that offer no checkpoints. If there are any, the group has none. */
   readonly notOfferedBy: readonly number[];
+  /** The machines whose snapshot has failed its test, so that the group makes no checkpoint. Absent if there are none. */
+  readonly wrongSnapshots?: readonly number[];
 }
 
 /** `timeoutMs` is in ms. Both fields are as for every call. */

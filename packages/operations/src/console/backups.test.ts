@@ -17,7 +17,7 @@ test('the newest backup that any node knows is shown', () => {
 });
 
 test('a backup that is late or missing is overdue, unless there is no schedule', () => {
-  expect([[aged(50 * HOUR)], [none], [undefined]].map(summarizeBackups)).toEqual([
+  expect([[aged(50 * HOUR)], [none], [undefined]].map((each) => summarizeBackups(each))).toEqual([
     { text: 'The last good backup is 2 days old, and the next is overdue: /backup/a', isOverdue: true },
     { text: 'No complete backup is known at /backup', isOverdue: true },
     undefined,

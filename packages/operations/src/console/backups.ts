@@ -9,9 +9,13 @@ import type { BackupSummary } from './data.ts';
 /** The age, in intervals, at which a backup is overdue. The alert GaiosBackupOverdue uses the same. */
 const OVERDUE_INTERVALS = 1.5;
 
-/** A node learns of the backups of its peers with a delay, so the newest counts. Undefined if no node has a schedule. */
+/**
+ * A node learns of the backups of its peers with a delay, so the newest counts. Undefined if no node has a schedule.
+ * `hasLog`: whether any of the nodes has the log of a cluster. Without one, they know of no backup, even if there are some.
+ */
 export const summarizeBackups = (
   ofNodes: readonly (BackupStatus | undefined)[],
+  { hasLog = true }: { readonly hasLog?: boolean } = {},
 ): BackupSummary | undefined => {
   const [newest] = ofNodes
     .filter((each) => each !== undefined)
@@ -23,6 +27,8 @@ export const summarizeBackups = (
     upToMs === undefined
       ? ''
       : `This cluster was bootstrapped from backups, which ended at ${formatDate(upToMs)}. `;
+  if (last === undefined && !hasLog)
+    return { text: `No new backup goes to ${printable(to)} until the cluster runs`, isOverdue: true };
   if (last === undefined)
     return { text: `${restored}No complete backup is known at ${printable(to)}`, isOverdue: true };
   const isOverdue = last.ageMs > OVERDUE_INTERVALS * everyMs;

@@ -38,7 +38,7 @@ const standingOf = (smId: number, replicas: readonly Replica[]): Omit<StateMachi
     .map(({ nodeId, group }) => ({
       nodeId,
       name: group.stateMachines?.find((each) => each.smId === smId)?.name,
-      ...(group.versions?.find((each) => each.smId === smId) ?? { inForce: 1, own: 1 }),
+      ...(group.versions?.find((each) => each.smId === smId) ?? { inForce: 1, own: 1, heldBack: undefined }),
     }))
     .toSorted((a, b) => b.own - a.own);
   const name = known.find((each) => each.name !== undefined)?.name;
@@ -51,5 +51,8 @@ const standingOf = (smId: number, replicas: readonly Replica[]): Omit<StateMachi
   const unheard = members.filter(
     (id) => !replicas.some(({ nodeId, absentLearners }) => nodeId === id || absentLearners.includes(id)),
   );
-  return { ...standing, upgrade: { to, waitsFor, unheard } };
+  const [heldBack] = known.flatMap(({ nodeId, heldBack: failed = 0 }) =>
+    failed > version ? { version: failed, nodeId } : [],
+  );
+  return { ...standing, upgrade: { to, waitsFor, unheard, ...(heldBack && { heldBack }) } };
 };

@@ -37,7 +37,7 @@ export type JudgedGroup = Pick<
   | 'stall'
   | 'machines'
   | 'slotProblems'
->;
+> & { readonly checkpoints?: Pick<NonNullable<GroupStatus['checkpoints']>, 'wrongSnapshots'> };
 
 export interface JudgedNode extends Pick<
   NodeStatus,
@@ -92,9 +92,10 @@ export const problemsOf = (nodes: readonly (JudgedNode | Error)[]): string[] => 
   ];
 };
 
-/** The problems of disks, messages and backups, which no start, stop or change of members explains. */
+/** The problems of disks, snapshots, messages and backups, which no start, stop or change of members explains. */
 export const problemsBesideReplication = (answers: readonly JudgedNode[]): string[] => [
   ...distinct(answers.flatMap(shortOfRoom)).map((nodeId) => `the disk of node ${nodeId} is nearly full`),
+  ...wrongSnapshots(answers),
   ...stoppedMessages(answers),
   ...archiveProblems(answers),
   ...encryptionProblems(answers),
@@ -191,6 +192,19 @@ const lostQuorums = (answers: readonly JudgedNode[]): Fault[] => {
     const advice =
       'Start those nodes, or repair the links to them. If their disks are gone, read "A quorum is lost for good" in docs/recovery.md';
     return { problem, text: `${problem}. ${advice}` };
+  });
+};
+
+/** The log of such a group grows until the disk is full. Each node has a notice with the cause and the step to take. */
+const wrongSnapshots = (answers: readonly JudgedNode[]): string[] => {
+  const found = answers.flatMap(({ nodeId, groups }) =>
+    groups.flatMap(({ groupIdx, checkpoints }) =>
+      (checkpoints?.wrongSnapshots ?? []).map((smId) => ({ nodeId, groupIdx, smId })),
+    ),
+  );
+  return grouped(found, ({ smId }) => `${smId}`).map((some) => {
+    const where = nodesText(distinct(some.map(({ nodeId }) => nodeId)));
+    return `${groupsOf(some)} ${isOne(some) ? 'makes' : 'make'} no checkpoint on ${where}, because the snapshot of state machine ${some[0].smId} is wrong`;
   });
 };
 

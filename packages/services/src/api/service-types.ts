@@ -43,7 +43,13 @@ export interface MachinesStatus {
    * The group's `StateMachine`s that have a version above 1: the version in force, and the `static version` on this
    * node. Absent if there are none.
    */
-  readonly versions?: readonly { readonly smId: number; readonly inForce: number; readonly own: number }[];
+  readonly versions?: readonly {
+    readonly smId: number;
+    readonly inForce: number;
+    readonly own: number;
+    /** The version whose migrations have failed in this node's last trial. The node's log has the error. */
+    readonly heldBack?: number;
+  }[];
   /** The slots that are being copied from or to the group, or deleted from it. Absent if there are none. */
   readonly movingSlots?: readonly {
     readonly smId: number;

@@ -16,12 +16,17 @@ type MigratedGroup = Pick<
 /** A trial blocks the event loop. After one that has failed, the node serves at least this many times as long. */
 const REST_FACTOR = 20;
 
+interface FailedTrial {
+  readonly version: number;
+  readonly restUntilMs: number;
+}
+
 export class Steps {
   readonly #context: Pick<MachinesContext, 'clock' | 'telemetry'>;
   /** The machines whose entry is under way, as `groupIdx/smId`. */
   readonly #recording = new Set<string>();
-  /** When each machine of a group may be tried again, by smId. */
-  readonly #restUntilMs = new WeakMap<MigratedGroup, Map<number, number>>();
+  /** By smId, the machines of a group whose last trial has failed: with which version, and when they may be tried again. */
+  readonly #failures = new WeakMap<MigratedGroup, Map<number, FailedTrial>>();
 
   constructor(context: Pick<MachinesContext, 'clock' | 'telemetry'>) {
     this.#context = context;
@@ -46,7 +51,15 @@ export class Steps {
 
   /** Whether a trial has just failed, so that no newer version can take effect through this node. */
   isHeldBack(group: MigratedGroup, smId: number): boolean {
-    return this.#context.clock.monotonicMs() < (this.#restUntilMs.get(group)?.get(smId) ?? -Infinity);
+    return (
+      this.#context.clock.monotonicMs() < (this.#failures.get(group)?.get(smId)?.restUntilMs ?? -Infinity)
+    );
+  }
+
+  /** The version whose steps have failed in this node's last trial, unless it has come into force since. */
+  failedVersion(group: MigratedGroup, smId: number): number | undefined {
+    const version = this.#failures.get(group)?.get(smId)?.version ?? 0;
+    return version > group.executor.declarationOf(smId).version ? version : undefined;
   }
 
   /** Whether the steps up to this version succeed on this replica. If they failed at the entry, every replica would stall. */
@@ -57,17 +70,19 @@ export class Steps {
     const inForce = executor.declarationOf(smId).version;
     if (migrations?.versions.some((each) => each > inForce && each <= version) !== true) return true;
     if (this.isHeldBack(group, smId)) return false;
-    const rests = this.#restUntilMs.get(group) ?? new Map<number, number>();
-    this.#restUntilMs.set(group, rests);
+    const failures = this.#failures.get(group) ?? new Map<number, FailedTrial>();
+    this.#failures.set(group, failures);
     const beganMs = clock.monotonicMs();
     try {
       await executor.between(() => migrations.rehearse(groupIdx, version));
+      failures.delete(smId);
       return true;
     } catch (error) {
       // The group says itself why it does not serve.
       if (group.refusal(true) !== undefined) return false;
       const endedMs = clock.monotonicMs();
-      rests.set(smId, endedMs + Math.max(ASK_AGAIN_MS.max, REST_FACTOR * (endedMs - beganMs)));
+      const restUntilMs = endedMs + Math.max(ASK_AGAIN_MS.max, REST_FACTOR * (endedMs - beganMs));
+      failures.set(smId, { version, restUntilMs });
       const message = `version ${version} of state machine ${smId} is held back, because its migrations have failed in a trial. Correct the step or the rows`;
       telemetry.log('error', message, { groupIdx, smId, version, error });
       return false;

@@ -49,6 +49,14 @@ export class SnapshotTests {
     return [...this.#machines.values()].flatMap((each) => each?.failure ?? []);
   }
 
+  /** The part of the status that names the machines whose last test has failed. */
+  get status(): { readonly wrongSnapshots?: readonly number[] } {
+    const smIds = [...this.#machines].flatMap(([{ smId }, each]) =>
+      each?.failure === undefined ? [] : smId,
+    );
+    return smIds.length === 0 ? {} : { wrongSnapshots: [...new Set(smIds)] };
+  }
+
   /** Call when the group has new machines, before they execute or load anything. */
   noteMachines(): void {
     const { machines, groupIdx } = this.#group;
