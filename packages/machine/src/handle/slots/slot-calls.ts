@@ -26,9 +26,12 @@ export class SlotCalls {
   readonly #routes: SlotRoutes;
   readonly #clock: CallerClock;
   readonly #signals: Signals;
-  readonly #unfinished = new Map<Call, Sent>();
-  /** The groups that have answered a call since the last sweep. */
-  readonly #answering = new Set<number>();
+  /** The ends of the list of unfinished calls. Its links are fields of the calls, so that a call costs no allocation and no lookup. */
+  #oldest: Call | undefined;
+  #newest: Call | undefined;
+  /** For each group, the number of sweeps that were over when it last answered a call. */
+  readonly #answeredAt: number[] = [];
+  #sweeps = 0;
   #timer: Timer | undefined;
 
   constructor(routes: SlotRoutes, clock: CallerClock, signals: Signals) {
@@ -45,12 +48,10 @@ export class SlotCalls {
   followerOf(smId: number, at: SlotLocation, send: Send): SlotFollower {
     const sent = { smId, at, send };
     return {
-      began: (call) => {
-        this.#unfinished.set(call, sent);
-        this.#timer ??= this.#clock.setTimer(SILENT_MS, this.#sweep);
-      },
-      ended: (call) => void this.#unfinished.delete(call),
-      answered: () => void this.#answering.add(at.groupIdx),
+      began: this.#began,
+      ended: this.#ended,
+      answered: () => void (this.#answeredAt[at.groupIdx] = this.#sweeps),
+      waits: (call) => this.#lookElsewhere(call, sent),
       moved: async (call) => {
         await this.#routes.follow(smId, at, this.#waitingFor(call));
         return again(call, send);
@@ -72,18 +73,40 @@ export class SlotCalls {
     return waiting;
   }
 
-  /** Looks at the calls whose group has been silent since the last sweep. One timer serves all calls. */
+  readonly #began = (call: Call): void => {
+    call.older = this.#newest;
+    if (this.#newest === undefined) this.#oldest = call;
+    else this.#newest.newer = call;
+    this.#newest = call;
+    this.#timer ??= this.#clock.setTimer(SILENT_MS, this.#sweep);
+  };
+
+  readonly #ended = (call: Call): void => {
+    const { older, newer } = call;
+    if (older === undefined) this.#oldest = newer;
+    else older.newer = newer;
+    if (newer === undefined) this.#newest = older;
+    else newer.older = older;
+    call.older = call.newer = undefined;
+  };
+
+  /** One timer serves all calls. */
   readonly #sweep = (): void => {
     const oldMs = this.#clock.monotonicMs() - SILENT_MS;
-    for (const [call, { smId, at, send }] of this.#unfinished) {
-      if (call.startMs > oldMs) break;
-      if (this.#answering.has(at.groupIdx)) continue;
-      if (!this.#routes.hasLeft(smId, at)) this.#routes.suspect(smId, at);
-      else if (isWellFormed(call) && call.leftMs > 0) call.replaceIfHarmless(() => again(call, send));
-    }
-    this.#answering.clear();
-    this.#timer = this.#unfinished.size === 0 ? undefined : this.#clock.setTimer(SILENT_MS, this.#sweep);
+    const old: Call[] = [];
+    for (let call = this.#oldest; call !== undefined && call.startMs <= oldMs; call = call.newer)
+      old.push(call);
+    for (const call of old) if (!call.isOver) call.follower?.waits(call);
+    this.#sweeps++;
+    this.#timer = this.#oldest === undefined ? undefined : this.#clock.setTimer(SILENT_MS, this.#sweep);
   };
+
+  /** Does nothing unless the call's group has been silent since the last sweep. */
+  #lookElsewhere(call: Call, { smId, at, send }: Sent): void {
+    if (this.#answeredAt[at.groupIdx] === this.#sweeps) return;
+    if (!this.#routes.hasLeft(smId, at)) this.#routes.suspect(smId, at);
+    else if (isWellFormed(call) && call.leftMs > 0) call.replaceIfHarmless(() => again(call, send));
+  }
 }
 
 /** A stub checks a call only once it knows the machine's members. A call that would fail that check is not sent again. */
