@@ -135,6 +135,21 @@ class WrongPages extends Lists {
   }
 }
 
+/** Each node ends its pages with its id, which an import ignores. So no two pages are equal. */
+class OwnPages extends Lists {
+  readonly #nodeId: number;
+
+  constructor(nodeId = 0) {
+    super();
+    this.#nodeId = nodeId;
+  }
+
+  override exportSlot(slot: number, after: string | undefined): SlotPage | undefined {
+    const page = super.exportSlot(slot, after);
+    return page && { ...page, bytes: Buffer.concat([page.bytes, Buffer.from(`=${this.#nodeId}`)]) };
+  }
+}
+
 export const slotProbes = {
   valueInDoubt: checkValueInDoubt,
   repairedOwner: (): Promise<void> =>
@@ -161,6 +176,24 @@ export const slotProbes = {
       await onCluster({ groupCount: GROUPS, stateMachines: make }, async (cluster) => {
         const handle = cluster.node(1).stateMachine(LISTS, { key: KEY });
         await cluster.complete(handle.propose(encode(KEY, 'id')));
+        await cluster.complete(cluster.node(1).moveSlot(LISTS, 0, 1));
+        expectEqual('the list after the move', await cluster.complete(handle.read(KEY)), 'id,');
+      });
+    }
+  },
+  wrongReplicaWithoutHash: async (): Promise<void> => {
+    for (const wrongId of [1, 2, 3]) {
+      const machines = new Map<string, Lists>();
+      const make = (groupIdx: number, nodeId: number): Lists[] => {
+        const machine = Object.assign(new OwnPages(nodeId), { stateHash: undefined });
+        machines.set(`${groupIdx}/${nodeId}`, machine);
+        return [machine];
+      };
+      await onCluster({ groupCount: GROUPS, stateMachines: make }, async (cluster) => {
+        const handle = cluster.node(1).stateMachine(LISTS, { key: KEY });
+        await cluster.complete(handle.propose(encode(KEY, 'id')));
+        await cluster.waitForConvergence();
+        await machines.get(`0/${wrongId}`)!.execute(encode(KEY, 'wrong'), {} as ExecuteContext);
         await cluster.complete(cluster.node(1).moveSlot(LISTS, 0, 1));
         expectEqual('the list after the move', await cluster.complete(handle.read(KEY)), 'id,');
       });

@@ -11,7 +11,7 @@ import type { Compare, HashRow } from './comparison-values.ts';
 import { CONTESTED_MS, type DivergenceDetector } from './divergence-detector.ts';
 import { FILES, PATIENCE_MS, ROUNDS_KEPT, STATE, type Round, type RowVerdict } from './round.ts';
 import { report, proposeAuditValue } from './propose.ts';
-import type { AuditedCheckpoints, AuditParts } from './types.ts';
+import type { Agreement, AuditedCheckpoints, AuditParts } from './types.ts';
 
 /** How long a backup waits for a verdict while this node hashes its own checkpoint. */
 const PATIENCE_MAX_MS = 60_000;
@@ -56,6 +56,8 @@ interface CheckpointRound {
   toldMs: number;
   /** The hashes of the states behind files that differ. */
   states: 'not needed' | 'asked for' | 'begun';
+  /** Set once a comparison on request waits for this node's checkpoint. */
+  making?: 'awaited' | 'ended';
   /** The instance of the value that has asked for them. */
   statesAt?: number;
   /** The round of that instance. It has the hashes of the machines that cannot be hashed in their checkpoints. */
@@ -250,6 +252,43 @@ export class CheckpointRounds {
     if (round === undefined || !this.#own.has(instanceId)) return false;
     const verdict = round.verdicts().find((each) => each.smId === smId && each.aspect === FILES);
     return verdict === undefined || verdict.kind === 'split';
+  }
+
+  hasRoundAfter(instanceId: number): boolean {
+    return this.#after(instanceId).length > 0;
+  }
+
+  /** What the checkpoints after this instance say about a machine's replicas. Undefined while more may be heard. */
+  agreementAfter(instanceId: number, smId: number): Agreement | undefined {
+    const later = this.#after(instanceId);
+    const verdicts = later
+      .flatMap(({ round, ofStates }) => [...round.verdicts(), ...(ofStates?.verdicts() ?? [])])
+      .filter((each) => each.smId === smId && (each.aspect === STATE || each.aspect === FILES));
+    const decided = verdicts.find(
+      ({ aspect, kind, majority }) => majority.length > 0 || (aspect === STATE && kind === 'split'),
+    );
+    if (decided !== undefined) return { confirmed: decided.majority.map(({ nodeId }) => nodeId) };
+    // A later checkpoint takes the place of one that is still being made.
+    const found = later.find(({ round }) => this.#own.has(round.instanceId)) ?? later.at(-1);
+    if (found === undefined) return undefined;
+    if (!this.#own.has(found.round.instanceId)) return this.#hasFailed(found) ? {} : undefined;
+    this.#askForStates(found);
+    const isHopeless =
+      this.#machines.get(smId)?.hashesState !== true && this.provesNothing(found.round.instanceId, smId);
+    return isHopeless || !this.#mayCome(found.begunMs, found.toldMs) ? {} : undefined;
+  }
+
+  /** Whether this node has ended its checkpoint without a report. The first call only begins to wait for that end. */
+  #hasFailed(found: CheckpointRound): boolean {
+    if (found.making === undefined) {
+      found.making = 'awaited';
+      void this.checkpoints?.settled(found.round.instanceId).then(() => (found.making = 'ended'));
+    }
+    return found.making === 'ended' && !this.#mayCome(found.begunMs, found.toldMs);
+  }
+
+  #after(instanceId: number): CheckpointRound[] {
+    return this.#kept.filter(({ round }) => round.instanceId > instanceId && !round.isOver);
   }
 
   /** Whether another voter has made the same files of this machine at that marker. */

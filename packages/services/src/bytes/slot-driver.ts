@@ -11,7 +11,7 @@ import type { ServedGroup, SlotRow, SlotTable } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import type { MachineAt, SlotGroups } from './slot-groups.ts';
-import { SlotPages, withDigests, type CopyMemory } from './slot-pages.ts';
+import { SlotPages, withDigest, type CopyMemory } from './slot-pages.ts';
 import {
   copied,
   dropped,
@@ -330,13 +330,13 @@ export class SlotDriver {
   /** Keys that a majority still has would return with the slot. So one replica's word is enough only to go on. */
   async #drop({ groupIdx, smId, options }: Attempt, { work, row }: Task): Promise<void> {
     const at = { groupIdx, smId, slot: work.slot };
-    const { digests } = withDigests(await this.#groups.firstPage(at, options));
-    if (digests === undefined && (await this.#pages.isEmpty(at, options))) {
+    const { digest } = withDigest(await this.#groups.firstPage(at, options));
+    if (digest === undefined && (await this.#pages.isEmpty(at, options))) {
       work.idleDrops = 0;
       return this.#groups.step(at, { row: dropped(row) }, options);
     }
-    work.idleDrops = work.firstPage === digests?.exact ? work.idleDrops + 1 : 0;
-    work.firstPage = digests?.exact;
+    work.idleDrops = work.firstPage === digest ? work.idleDrops + 1 : 0;
+    work.firstPage = digest;
     // It goes on slowly, since the class may only be deleting from the end.
     if (work.idleDrops >= IDLE_DROPS_MAX) await sleep(this.#context.clock, WAIT_MS.max);
     return this.#groups.step(at, { row: dropping(row), move: 'drop' }, options);

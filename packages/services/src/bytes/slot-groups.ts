@@ -74,7 +74,7 @@ export class SlotGroups {
     return this.#rows({ groupIdx, smId }, options);
   }
 
-  /** The first page that one replica has, or its digests. */
+  /** The first page that one replica has, or its digest. */
   firstPage(at: SlotAt, options: AttemptOptions): Promise<NodeAnswer<'slotPage'>> {
     return this.#any({ kind: 'slotPage', ...at, cursor: undefined, mayDigest: true, ...OWN }, options);
   }

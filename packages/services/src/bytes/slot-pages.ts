@@ -7,8 +7,8 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError, type SlotPage, type Timer } from '@gaios/sm-base';
 import { timeLeft, type Agreement } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
-import type { NodeAnswer, PageDigests } from '../machines/requests.ts';
-import { digestsOf } from './page-digests.ts';
+import type { NodeAnswer } from '../machines/requests.ts';
+import { digestOf } from './page-digest.ts';
 import type { MachineAt, SlotAt, SlotGroups } from './slot-groups.ts';
 
 /** The least time that the other voters get once a majority has answered without a decision, ms. */
@@ -19,9 +19,13 @@ const COMPARE_AGAIN_MS = 5_000;
 /** What one copy remembers from page to page. */
 export interface CopyMemory {
   /** The comparison of the source's states. It is made when the pages first differ, and vouches only for later pages. */
-  agreement?: Agreement | undefined;
-  comparedMs?: number;
-  hasWarned?: boolean;
+  compared?: Compared | undefined;
+}
+
+interface Compared extends Agreement {
+  /** That of the source's row. Under another revision, a value may have changed the slot on each replica in its own way. */
+  readonly revision: number;
+  readonly atMs: number;
 }
 
 export interface PageAt extends SlotAt {
@@ -30,7 +34,7 @@ export interface PageAt extends SlotAt {
   readonly revision: number;
 }
 
-/** A replica's answer. `digests` is undefined after the last page. */
+/** A replica's answer. `digest` is undefined after the last page. */
 type Page = NodeAnswer<'slotPage'> & { readonly nodeId: number };
 
 interface Poll<Answer> {
@@ -47,22 +51,15 @@ const majorityBy = <Answer>(
     .map((answer) => answers.filter((each) => keyOf(each) === keyOf(answer)))
     .find((alike) => 2 * alike.length > voters.length) ?? [];
 
-const alikeIn = (poll: Poll<Page>, digest: keyof PageDigests): Page[] =>
-  majorityBy(poll, ({ version, digests }) => `${version} ${digests?.[digest]}`);
+const equalIn = (poll: Poll<Page>): Page[] =>
+  majorityBy(poll, ({ version, digest }) => `${version} ${digest}`);
 
-const isTrusted = ({ nodeId }: Page, { confirmed, outvoted }: Agreement): boolean =>
-  confirmed?.includes(nodeId) ?? !outvoted.includes(nodeId);
+const differing = ({ groupIdx, slot }: SlotAt): string =>
+  `the replicas of group ${groupIdx} export different pages for slot ${slot}`;
 
-/** The answers that a majority has given too, if need be in another order. */
-const provenIn = (poll: Poll<Page>, agreement: Agreement | undefined): Page[] => {
-  const equal = alikeIn(poll, 'exact');
-  if (equal.length > 0 || agreement === undefined) return equal;
-  return alikeIn(poll, 'unordered').filter((each) => isTrusted(each, agreement));
-};
-
-export const withDigests = (answer: NodeAnswer<'slotPage'>): NodeAnswer<'slotPage'> => ({
+export const withDigest = (answer: NodeAnswer<'slotPage'>): NodeAnswer<'slotPage'> => ({
   ...answer,
-  digests: answer.page === undefined ? answer.digests : digestsOf(answer.page),
+  digest: answer.page === undefined ? answer.digest : digestOf(answer.page),
 });
 
 export class SlotPages {
@@ -76,7 +73,7 @@ export class SlotPages {
 
   /**
    * Resolves with undefined if the caller is to read the source's row again, and then ask anew.
-   * @throws GaiosError REPLICA_DIFFERS if no state has a majority, and what the replicas throw
+   * @throws GaiosError REPLICA_DIFFERS if nothing shows which pages are right, and what the replicas throw
    */
   async next(
     at: PageAt,
@@ -90,35 +87,35 @@ export class SlotPages {
     const poll = await this.#poll(
       at.groupIdx,
       (nodeId) => this.#page(nodeId, at, nodeId !== self, left()),
-      (some) => some.answers.some(isLate) || provenIn(some, memory.agreement).length > 0,
+      (some) => some.answers.some(isLate) || equalIn(some).length > 0,
     );
     if (poll.answers.some(isLate)) return undefined;
-    let good = provenIn(poll, memory.agreement);
-    if (good.length === 0 && memory.agreement === undefined) {
-      memory.agreement = await this.#agreement(at, poll, left());
-      memory.comparedMs = clock.monotonicMs();
-      return this.next(at, memory, options);
+    const equal = equalIn(poll);
+    const compared = memory.compared?.revision === at.revision ? memory.compared : undefined;
+    if (equal.length === 0 && (compared === undefined || compared.pendingAfter !== undefined)) {
+      const agreement = await this.#agreement(at, poll, compared?.pendingAfter, left());
+      memory.compared = { ...agreement, revision: at.revision, atMs: clock.monotonicMs() };
+      return undefined;
     }
-    if (good.length === 0) good = this.#vouchedFor(at, poll, memory);
-    const whole = good.find(({ page, digests }) => page !== undefined || digests === undefined);
+    const good = equal.length > 0 ? equal : this.#vouchedFor(at, poll, memory);
+    const whole = good.find(({ page, digest }) => page !== undefined || digest === undefined);
     if (whole !== undefined) return whole;
     const chosen = good[0]!;
     const again = await this.#page(chosen.nodeId, at, false, left());
-    const isAsBefore = again.digests?.exact === chosen.digests?.exact;
-    // A class may put a time or a random number into its pages. Then the comparison of states vouches for the replica.
-    const mayDiffer = alikeIn(poll, 'exact').length === 0 && again.page !== undefined;
-    return !isLate(again) && (isAsBefore || mayDiffer) ? again : undefined;
+    // A class may put a time or a random number into its pages. Then the replica is confirmed, or is the only voter.
+    const mayDiffer = equal.length <= 1 && again.page !== undefined;
+    return !isLate(again) && (again.digest === chosen.digest || mayDiffer) ? again : undefined;
   }
 
   /** Whether a majority has nothing of the slot. */
   async isEmpty(at: SlotAt, options: AttemptOptions): Promise<boolean> {
-    const emptyIn = (poll: Poll<Page>): Page[] => majorityBy(poll, ({ digests }) => digests === undefined);
+    const emptyIn = (poll: Poll<Page>): Page[] => majorityBy(poll, ({ digest }) => digest === undefined);
     const poll = await this.#poll(
       at.groupIdx,
       (nodeId) => this.#page(nodeId, { ...at, cursor: undefined }, true, options),
       (some) => emptyIn(some).length > 0,
     );
-    return emptyIn(poll).some(({ digests }) => digests === undefined);
+    return emptyIn(poll).some(({ digest }) => digest === undefined);
   }
 
   /** Those of the slots of which a majority has nothing, while their rows have these revisions. */
@@ -138,45 +135,44 @@ export class SlotPages {
     return new Set(slots.flatMap(([slot]) => (sideOf(poll, slot)?.has(slot) === true ? slot : [])));
   }
 
-  /** Asks the quickest replica. A node of 0.12.0 sends no revision, and does not compare on request, which is like having no hash. */
-  #agreement(
-    { groupIdx, smId }: MachineAt,
+  /** Asks the quickest replica. A node of 0.12.0 sends no revision, and does not compare on request. */
+  async #agreement(
+    { groupIdx, smId, slot }: SlotAt,
     { answers }: Poll<Page>,
+    pendingAfter: number | undefined,
     options: AttemptOptions,
   ): Promise<Agreement> {
+    const facts = { groupIdx, smId, slot };
     const able = answers.find(({ revision }) => revision !== undefined);
-    if (able === undefined) return Promise.resolve({ outvoted: [] });
-    return this.#groups.ask(able.nodeId, { kind: 'slotAgreement', groupIdx, smId }, options);
+    if (able === undefined) {
+      const detail = `${differing(facts)}, and Gaios 0.12.0 cannot compare their states: finish the upgrade, and try again`;
+      throw new GaiosError('NOT_DEPLOYED', detail, { facts });
+    }
+    const request = { kind: 'slotAgreement', groupIdx, smId, pendingAfter } as const;
+    const agreement = await this.#groups.ask(able.nodeId, request, options);
+    if (pendingAfter === undefined && agreement.pendingAfter !== undefined) {
+      const message = `${differing(facts)}, so the move waits for a checkpoint that compares their states. To avoid that, let exportSlot return equal bytes for equal data`;
+      this.#context.telemetry.log('info', message, facts);
+    }
+    return agreement;
   }
 
-  /**
-   * The answers that count although the pages differ even in their words. With a hash, those are the majority's. Without one,
-   * all voters must have answered: a wrong minority would leave a majority of equal pages, so the class writes its pages differently.
-   */
+  /** The answers that count although the pages differ. They are those of the replicas whose state has a majority. */
   #vouchedFor({ groupIdx, smId, slot }: SlotAt, poll: Poll<Page>, memory: CopyMemory): Page[] {
-    const agreement = memory.agreement!;
-    const hasHash = agreement.confirmed !== undefined;
+    const { confirmed, atMs } = memory.compared!;
+    const good = poll.answers.filter(({ nodeId }) => confirmed?.includes(nodeId));
+    if (good.length > 0) return good;
+    if (this.#context.clock.monotonicMs() > atMs + COMPARE_AGAIN_MS) memory.compared = undefined;
     const missing = poll.voters.filter((nodeId) => poll.answers.every((each) => each.nodeId !== nodeId));
-    const good = majorityBy(poll, ({ digests }) => digests === undefined).filter((each) =>
-      isTrusted(each, agreement),
-    );
-    const differ = `the replicas of group ${groupIdx} export different pages for slot ${slot}`;
     const facts = { groupIdx, smId, slot };
-    if (good.length === 0 || (!hasHash && missing.length > 0)) {
-      if (this.#context.clock.monotonicMs() > memory.comparedMs! + COMPARE_AGAIN_MS)
-        memory.agreement = undefined;
-      const detail =
-        missing.length > 0
-          ? `${differ}, and there is no majority without node ${missing.join(' or ')}`
-          : `${differ}, and no state has a majority: see \`gaios status\``;
-      throw new GaiosError(missing.length > 0 ? 'UNAVAILABLE' : 'REPLICA_DIFFERS', detail, { facts });
-    }
-    if (!hasHash && memory.hasWarned !== true) {
-      const message = `${differ}, so only their results vouch for the copy. Let exportSlot return equal bytes for equal data, or add a stateHash`;
-      this.#context.telemetry.log('warn', message, facts);
-      memory.hasWarned = true;
-    }
-    return good;
+    const without = `there is no majority without node ${missing.join(' or ')}`;
+    if (confirmed !== undefined && missing.length > 0)
+      throw new GaiosError('UNAVAILABLE', `${differing(facts)}, and ${without}`, { facts });
+    const why =
+      confirmed !== undefined
+        ? 'no state has a majority: see `gaios status`'
+        : `neither a stateHash nor a checkpoint shows which of them are right. ${missing.length > 0 ? `Start node ${missing.join(' and node ')}, or let` : 'Let'} exportSlot return equal bytes for equal data, and try again`;
+    throw new GaiosError('REPLICA_DIFFERS', `${differing(facts)}, and ${why}`, { facts });
   }
 
   async #page(
@@ -186,7 +182,7 @@ export class SlotPages {
     options: AttemptOptions,
   ): Promise<Page> {
     const request = { kind: 'slotPage', groupIdx, smId, slot, cursor, mayDigest } as const;
-    return { ...withDigests(await this.#groups.ask(nodeId, request, options)), nodeId };
+    return { ...withDigest(await this.#groups.ask(nodeId, request, options)), nodeId };
   }
 
   /**

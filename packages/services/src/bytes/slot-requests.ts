@@ -10,9 +10,9 @@ import type { Agreement, ServedGroup, SlotRow, SlotSteps } from '@gaios/engine/i
 import type { MachinesContext } from '../machines/context.ts';
 import type { NodeAnswer, NodeRequest } from '../machines/requests.ts';
 import type { Router } from '../machines/router.ts';
-import { digestsOf } from './page-digests.ts';
+import { digestOf } from './page-digest.ts';
 
-/** A page of up to this size is sent even if its digests would do, which saves the driver a second request. */
+/** A page of up to this size is sent even if its digest would do, which saves the driver a second request. */
 const SMALL_PAGE_BYTES = 4_096;
 /** How many slots are exported at a time to find the empty ones. Any of them may return a whole page. */
 const EXPORTS_AT_ONCE = 16;
@@ -77,7 +77,7 @@ export class SlotRequests {
     const { revision } = this.#rowOf(slot);
     if (page === undefined || mayDigest !== true || page.bytes.length <= SMALL_PAGE_BYTES)
       return { page, version, revision };
-    return { page: undefined, digests: digestsOf(page), version, revision };
+    return { page: undefined, digest: digestOf(page), version, revision };
   }
 
   async empty({ slots }: NodeRequest<'slotsEmpty'>, options: AttemptOptions): Promise<number[]> {
@@ -95,10 +95,17 @@ export class SlotRequests {
     return found;
   }
 
-  async agreement({ timeoutMs }: AttemptOptions): Promise<Agreement> {
+  async agreement(
+    { pendingAfter }: NodeRequest<'slotAgreement'>,
+    { timeoutMs }: AttemptOptions,
+  ): Promise<Agreement> {
     const refusal = this.#group.refusal(true);
     if (refusal !== undefined) throw refusal;
-    const found = await this.#group.agreement(this.#machine.smId, timeoutMs / 2);
+    const found = await this.#group.agreement({
+      smId: this.#machine.smId,
+      waitMs: timeoutMs / 2,
+      pendingAfter,
+    });
     if (found !== undefined) return found;
     throw new GaiosError(
       'UNAVAILABLE',

@@ -1,14 +1,14 @@
 /** A move copies what a majority of the source has, under a version that can export it. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { Shards, SHARDS } from '@gaios/test-harness/shards';
+import { Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
 import { slotMovesOf } from '../../../node/src/internal.ts';
 import { KEY, KEYS, ShardsCluster } from './shards-cluster.ts';
 
 let shards: ShardsCluster;
 afterEach(() => shards.cluster.close());
 
-/** All keys of slot 0 in one page, which `write` turns into text. The page is too large to be sent in place of its digests. */
+/** All keys of slot 0 in one page, which `write` turns into text. The page is too large to be sent in place of its digest. */
 const withPages = (write: (rows: unknown[], nodeId: number) => unknown[], hasHash = false) => {
   class OnePage extends Shards {
     nodeId = 0;
@@ -60,15 +60,86 @@ test.each([
   await expectMoved();
 });
 
-test('a class whose pages cannot be compared moves with a warning, but only while all voters answer', async () => {
+test.each([1, 2, 3])(
+  'a checkpoint shows that replica %i is wrong, if the class has no stateHash',
+  async (nodeId) => {
+    shards = await ShardsCluster.start(withPages(salted));
+    await spoil(nodeId, [9]);
+    await expectMoved();
+  },
+);
+
+test.each([1, 2, 3])(
+  'replica %i is not copied for having the right words in the wrong rows',
+  async (nodeId) => {
+    shards = await ShardsCluster.start(withPages(inOwnOrder));
+    await shards.complete(shards.handle(KEYS[1]).propose(valueOf(KEYS[1], 2)));
+    await spoil(nodeId, [1, 2]);
+    shards.machineAt(0, nodeId).lists.set(KEYS[1], [1]);
+    await expectMoved();
+  },
+);
+
+test('a class whose pages differ moves while a voter is down', async () => {
   shards = await ShardsCluster.start(withPages(salted));
   await shards.cluster.stop(3);
   await shards.cluster.waitForLeaders();
-  expect(await shards.failureOf(shards.move(2, { timeoutMs: 6_000 }))).toMatchObject({ code: 'TIMEOUT' });
-  expect(shards.problems).toEqual([expect.stringContaining('there is no majority without node 3')]);
-  await shards.complete(shards.cluster.boot(3));
   await expectMoved();
-  expect(shards.warnings).toContainEqual(expect.stringContaining('or add a stateHash'));
+});
+
+test('a slot stays, and is never frozen, if neither its pages nor the checkpoints can be compared', async () => {
+  let write = salted;
+  const make = withPages((rows) => write(rows));
+  shards = await ShardsCluster.start((groupIdx, nodeId) => {
+    const machine = make(groupIdx, nodeId);
+    const padded = () => Buffer.from(JSON.stringify([...machine.lists]) + ' '.repeat(nodeId));
+    return Object.assign(machine, {
+      beginSnapshot: () => ({ bytes: ReadableStream.from([padded()]), abort() {} }),
+    });
+  });
+  await spoil(shards.cluster.leaderOf(2).nodeId, [9]);
+  const states = new Set<string>();
+  let failure: unknown;
+  shards.move(2).then(
+    () => (failure = 'none'),
+    (error) => (failure = error),
+  );
+  await shards.cluster.until('the move ends', () => {
+    for (const state of shards.states) states.add(state);
+    return failure !== undefined;
+  });
+  const message = expect.stringContaining('Let exportSlot return equal bytes for equal data, and try again');
+  expect(failure).toMatchObject({ code: 'REPLICA_DIFFERS', outcome: 'not-executed', message });
+  expect(states).not.toContain('leaving');
+  expect(await shards.settled()).toEqual({ 0: KEYS.length });
+  write = inOneOrder;
+  await expectMoved();
+});
+
+test('a replica that goes wrong during the early copy is not trusted for the second', async () => {
+  class Marked extends Shards {
+    override exportSlot(slot, after) {
+      const page = super.exportSlot(slot, after);
+      return page && { ...page, bytes: Buffer.concat([page.bytes, Buffer.alloc(++salt % 97, ' ')]) };
+    }
+  }
+  shards = await ShardsCluster.start(() => new Marked());
+  const moved = shards.move(2);
+  await shards.untilCopying(2);
+  shards.machineAt(0, shards.cluster.leaderOf(2).nodeId).lists.set(KEYS[2], [9]);
+  await shards.complete(shards.handle(KEY).propose(valueOf(KEY)));
+  await shards.complete(moved);
+  expect(await shards.complete(shards.handle(KEYS[2]).read(KEYS[2]))).toEqual([1]);
+});
+
+test('a source with one voter on another node moves pages that differ in each call', async () => {
+  shards = await ShardsCluster.start(withPages(salted), { learners: 1 });
+  const { cluster, node } = shards;
+  const members = [{ nodeId: 4, address: cluster.addressOf(4), role: 'voter' as const }];
+  await shards.complete(node.changeMembership(1, members, { timeoutMs: 60_000 }));
+  await shards.complete(shards.move(1));
+  await shards.cluster.advance(1_000);
+  await expectMoved();
 });
 
 test('a slot stays if the hashes of its replicas have no majority', async () => {

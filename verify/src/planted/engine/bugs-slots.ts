@@ -109,9 +109,19 @@ export const slotBugs = {
   }),
   'page-of-one-replica': bug('slots', 'a move copies the first replica that answers', probe('wrongReplica'), {
     file: pages,
-    find: "const equal = alikeIn(poll, 'exact');",
+    find: 'const equal = equalIn(poll);',
     replace: 'const equal = [...poll.answers];',
   }),
+  'differing-pages-need-no-witness': bug(
+    'slots',
+    'a move copies any replica if all their pages differ',
+    probe('wrongReplicaWithoutHash'),
+    {
+      file: pages,
+      find: '({ nodeId }) => confirmed?.includes(nodeId)',
+      replace: '({ nodeId }) => nodeId > 0',
+    },
+  ),
   'export-before-its-version': bug(
     'slots',
     'a class exports a slot although its version is not in force',

@@ -1,18 +1,29 @@
-/** Compares the replicas of a machine on request, for a caller that is about to rely on the state of one of them. */
+/**
+ * Compares the replicas of a machine on request, for a caller that is about to rely on the state of one of them. Their hashes
+ * decide if they are quick to take. Otherwise the replicas make a checkpoint, which decides by its rows or its files.
+ */
 
-import { isOutvoted } from '../../api/fork-types.ts';
 import { waitUntil } from '../../util/sleep.ts';
-import type { Forks } from '../forks.ts';
+import type { CheckpointRounds } from '../checkpoint-rounds.ts';
 import { proposeAuditValue } from '../propose.ts';
 import { STATE, type Round, type RowVerdict } from '../round.ts';
-import type { Agreement, AuditParts } from '../types.ts';
+import type { Agreement, AgreementRequest, AuditParts } from '../types.ts';
+import type { StateRounds } from './state-rounds.ts';
 
-/** Begins a round, and waits up to `waitMs` for the hashes of the others. Undefined if the round has not begun. Never rejects. */
+interface Comparers {
+  readonly rounds: () => readonly Round[];
+  readonly stateRounds: StateRounds;
+  readonly checkpointRounds: CheckpointRounds;
+}
+
+/** Undefined if no round has begun, or the hashes are late. Never rejects. */
 export const findAgreement = async (
   parts: AuditParts,
-  { forks, rounds }: { readonly forks: Forks; readonly rounds: () => readonly Round[] },
-  { smId, waitMs }: { readonly smId: number; readonly waitMs: number },
+  { rounds, stateRounds, checkpointRounds }: Comparers,
+  { smId, waitMs, pendingAfter }: AgreementRequest,
 ): Promise<Agreement | undefined> => {
+  if (pendingAfter !== undefined)
+    return byCheckpoint(parts, checkpointRounds, { smId, waitMs, pendingAfter });
   const instanceId = await proposeAuditValue(parts, { kind: 'compare', isUrgent: true, states: [smId] });
   if (typeof instanceId !== 'number') return undefined;
   let round: Round | undefined;
@@ -24,10 +35,18 @@ export const findAgreement = async (
   await waitUntil(parts.clock, isOver, waitMs);
   if (round === undefined) return undefined;
   const { kind = 'unknown', majority = [] } = verdict() ?? {};
-  return {
-    confirmed: kind === 'unknown' ? undefined : majority.map(({ nodeId }) => nodeId),
-    outvoted: forks.status
-      .filter((fork) => fork.smId === smId && isOutvoted(fork))
-      .map(({ nodeId }) => nodeId),
-  };
+  if (kind !== 'unknown') return { confirmed: majority.map(({ nodeId }) => nodeId) };
+  if (checkpointRounds.checkpoints?.areOffered === true) return { pendingAfter: instanceId };
+  return stateRounds.smIds.includes(smId) ? undefined : {};
+};
+
+const byCheckpoint = async (
+  { clock }: AuditParts,
+  checkpointRounds: CheckpointRounds,
+  { smId, waitMs, pendingAfter }: AgreementRequest & { readonly pendingAfter: number },
+): Promise<Agreement> => {
+  const found = (): Agreement | undefined => checkpointRounds.agreementAfter(pendingAfter, smId);
+  if (!checkpointRounds.hasRoundAfter(pendingAfter)) checkpointRounds.checkpoints?.request();
+  await waitUntil(clock, () => found() !== undefined, waitMs);
+  return found() ?? { pendingAfter };
 };
