@@ -5,7 +5,15 @@ import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { commandReply, invalid } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, type SlotPage, type StateMachine } from '@gaios/sm-base';
 import { SLOTS_SM_ID, versionOf } from '@gaios/sm-base/internal';
-import { checkPlace, initialRow, keyGroupsOf, reasonOf, stepEntry, timeLeft } from '@gaios/engine/internal';
+import {
+  checkPlace,
+  initialRow,
+  keyGroupsOf,
+  reasonOf,
+  sleep,
+  stepEntry,
+  timeLeft,
+} from '@gaios/engine/internal';
 import type { Agreement, ServedGroup, SlotRow, SlotSteps } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
 import type { NodeAnswer, NodeRequest } from '../machines/requests.ts';
@@ -16,6 +24,10 @@ import { digestOf } from './page-digest.ts';
 const SMALL_PAGE_BYTES = 4_096;
 /** How many slots are exported at a time to find the empty ones. Any of them may return a whole page. */
 const EXPORTS_AT_ONCE = 16;
+/** If those exports take this long, the next slot is exported alone, and the group's callers get as much time first, ms. */
+const SLOW_EXPORTS_MS = 20;
+/** How long a replica looks for empty slots, ms. The slots that it has not reached move one by one. */
+const EMPTY_SEARCH_MS = 1_000;
 
 type Reading = AttemptOptions & { readonly exports?: number; readonly consistency?: 'local' };
 
@@ -90,8 +102,15 @@ export class SlotRequests {
       return page === undefined && this.#rowOf(slot).revision === revision ? [slot] : [];
     };
     const found: number[] = [];
-    for (let at = 0; at < slots.length; at += EXPORTS_AT_ONCE)
-      found.push(...(await Promise.all(slots.slice(at, at + EXPORTS_AT_ONCE).map(ifEmpty))).flat());
+    const { clock } = this.#context;
+    const untilMs = clock.monotonicMs() + Math.min(EMPTY_SEARCH_MS, left().timeoutMs / 2);
+    for (let [at, count] = [0, 1]; at < slots.length && clock.monotonicMs() < untilMs;) {
+      const beganMs = clock.monotonicMs();
+      found.push(...(await Promise.all(slots.slice(at, (at += count)).map(ifEmpty))).flat());
+      const tookMs = Math.round(clock.monotonicMs() - beganMs);
+      count = tookMs < SLOW_EXPORTS_MS ? Math.min(EXPORTS_AT_ONCE, 2 * count) : 1;
+      if (tookMs >= SLOW_EXPORTS_MS) await sleep(clock, Math.min(tookMs, EMPTY_SEARCH_MS / 10));
+    }
     return found;
   }
 

@@ -144,3 +144,18 @@ test('a node that is down keeps new groups from taking the version of their clas
   await shards.complete(cluster.boot(3));
   expect((await spread()).moves).toHaveLength(256);
 });
+
+test('a spread finishes if exportSlot is slow even for empty slots, as when it filters all keys', async () => {
+  class Filtering extends Shards {
+    #turn = Promise.resolve();
+
+    override async exportSlot(slot, after) {
+      const pass = () => new Promise<void>((resolve) => shards.cluster.clock.setTimer(60, resolve));
+      await (this.#turn = this.#turn.then(pass));
+      return super.exportSlot(slot, after);
+    }
+  }
+  shards = await ShardsCluster.start(() => new Filtering(), { groupCount: 2, voters: 1 });
+  const moves = await shards.complete(shards.node.spreadSlots(SHARDS, 3));
+  expect(moves.length).toBeGreaterThanOrEqual(170);
+});
