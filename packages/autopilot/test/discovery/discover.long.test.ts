@@ -1,6 +1,7 @@
 /** The option `discover` over real sockets and folders. */
 
 import { spawnSync } from 'node:child_process';
+import { EventEmitter } from 'node:events';
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -123,7 +124,8 @@ test('after SIGTERM, a start that waits for its cluster frees its folder, and do
   );
   await until('the wait', () => warnings.includes('this node waits for its cluster'));
   process.emit('SIGTERM');
-  await until('the clean-up', () => process.listenerCount('SIGTERM') === 1);
+  // The process itself leaves the nodes' listener out of its count during the hand-over.
+  await until('the clean-up', () => EventEmitter.prototype.listenerCount.call(process, 'SIGTERM') === 1);
   expect(await append(await run('a', { discover: discover.slice(0, 1) }))).toBe(1);
   expect(outcome).toBe('pending');
 }, 60_000);

@@ -40,7 +40,7 @@ const stateOf = (nodeId: number, groupIdx = 0): string =>
     .groups.find((group) => group.groupIdx === groupIdx)?.state ?? '';
 
 describe('a snapshot', () => {
-  test('is taken while a starting node replays its log, and the next start continues from it after a crash', async () => {
+  test('is taken once a starting node has checked its whole replay, and the next start continues from it after a crash', async () => {
     let ms = 0;
     world = await CheckpointCluster.start({ node: { tuning: { checkpointEveryInstances: 0 } } }, () => {
       const machine = new SlowMachine();
@@ -53,22 +53,23 @@ describe('a snapshot', () => {
     const more = { tuning: { ...tuning, checkpointEveryInstances: 20 } };
     world.cluster.crash(3);
     const starting = world.cluster.boot(3, more);
-    await world.cluster.until('a checkpoint to be made during the replay', () =>
+    await world.cluster.until('a checkpoint to be made', () =>
       world.cluster
         .volume(3)
         .paths()
         .some((path) => path.endsWith('/manifest') && !path.includes('/.')),
     );
-    expect(world.machine(3).log.length).toBeLessThan(80);
+    // An earlier one could keep a past that an edit of the class has changed.
+    expect(world.machine(3).log.length).toBe(80);
     world.cluster.crash(3);
     starting.catch(() => {});
     ms = 0;
     world.watch(await world.cluster.complete(world.cluster.boot(3, more)));
     const [first] = world.cluster.node(3).listCheckpoints(0);
-    expect(first?.instanceId).toBeLessThan(80);
+    expect(first?.instanceId).toBeGreaterThanOrEqual(80);
     // What the checkpoint contains is not executed again.
     await world.cluster.until('node 3 to have all', () => world.machine(3).log.length === 80);
-    expect(world.machine(3).executed).toBeLessThan(65);
+    expect(world.machine(3).executed).toBe(0);
     await world.propose(3, 3);
     await world.expectEqual();
   });

@@ -16,7 +16,8 @@ beforeEach(async () => {
   cluster = await TestCluster.start({
     groupCount: GROUPS,
     stateMachines: () => [new Counter()],
-    node: { tuning },
+    // The test lets node 1 lead all groups.
+    node: { tuning, balanceMasters: false },
   });
   const leader = cluster.node(1);
   await cluster.until('all are led', () => leader.status().groups.every((group) => group.leader !== 0));
