@@ -7,7 +7,7 @@ import type { MasterTask } from '../api/machine-types.ts';
 import { MasterTaskRunner, type RegisteredTask } from './master-task.ts';
 
 /** How long balancing waits for tasks whose signal it has aborted, ms. A task may ignore its signal, or sleep for long. */
-const FINISH_MS = 5_000;
+export const FINISH_MS = 5_000;
 
 interface TaskOfGroup extends RegisteredTask {
   /**

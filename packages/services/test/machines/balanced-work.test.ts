@@ -80,12 +80,72 @@ test('a quick effect goes on while the hand-over waits for a slow one', async ()
   const [mail, video] = [performer(10), performer(8_000)];
   const shop = await start((node) => {
     node.perform(Shop, 'mail', mail.perform);
-    node.perform(Shop, 'video', video.perform, { timeoutMs: 600_000 });
+    node.perform(Shop, 'video', video.perform);
   });
   await everySecond(25, () => Promise.all([shop.order(), shop.upload()]));
   expect([hasMoved(), video.count()]).toEqual([true, { attempts: 25, entries: 25 }]);
   expect(video.longestWaitMs()).toBeGreaterThan(5_000);
   expect(mail.longestWaitMs()).toBeLessThan(500);
+});
+
+const hang = () => new Promise(() => {});
+
+test('a healthy effect goes on while another effect hangs again and again', async () => {
+  const mail = performer(1_200);
+  const shop = await start((node) => {
+    node.perform(Shop, 'mail', mail.perform);
+    node.perform(Shop, 'video', hang, { timeoutMs: 20_000 });
+  });
+  await cluster.complete(shop.upload());
+  await everySecond(45, () => shop.order());
+  expect(mail.longestWaitMs()).toBeLessThan(2_500);
+  expect([hasMoved(), mail.count()]).toEqual([true, { attempts: 45, entries: 45 }]);
+});
+
+test('the healthy entries of an effect go on while a stream of its other entries hangs', async () => {
+  const mail = performer(10);
+  const someHang = (payload, context) => (payload % 8 === 1 ? hang() : mail.perform(payload, context));
+  const shop = await start((node) => node.perform(Shop, 'mail', someHang, { timeoutMs: 15_000 }));
+  await everySecond(40, () => shop.order());
+  expect(mail.longestWaitMs()).toBeLessThan(1_500);
+  expect([hasMoved(), mail.count()]).toEqual([true, { attempts: 35, entries: 35 }]);
+});
+
+test('performers that take longer and longer are not repeated', async () => {
+  const ids: string[] = [];
+  const slower = (payload, { id }) => (ids.push(id), sleep(Math.min(payload, 10) * 2_000));
+  const shop = await start((node) => node.perform(Shop, 'mail', slower, { concurrency: 100 }));
+  await everySecond(55, () => shop.order());
+  expect([hasMoved(), ids.length, new Set(ids).size]).toEqual([true, 55, 55]);
+});
+
+test('effects go on while the hand-over waits for a task that ignores its signal', async () => {
+  const mail = performer(300);
+  const shop = await start((node) => {
+    node.perform(Shop, 'mail', mail.perform);
+    node.whileMaster(hang);
+  });
+  await everySecond(14, () => shop.order());
+  expect(mail.longestWaitMs()).toBeLessThan(1_500);
+  expect([hasMoved(), mail.count()]).toEqual([true, { attempts: 14, entries: 14 }]);
+});
+
+test('a task runs again while the hand-over waits for a slow performer that began as the task ended', async () => {
+  const [video, signals] = [performer(25_000), [] as AbortSignal[]];
+  const shop = await start((node) => {
+    node.perform(Shop, 'video', video.perform);
+    node.whileMaster(async ({ signal }) => {
+      signals.push(signal);
+      while (!signal.aborted) await sleep(100);
+      await sleep(2_000);
+    });
+  });
+  await cluster.until('the task is told to end', () => signals[0]?.aborted);
+  await cluster.complete(shop.upload());
+  await cluster.advance(11_000);
+  expect([hasMoved(), signals.map(({ aborted }) => aborted)]).toEqual([false, [true, false]]);
+  await cluster.advance(19_000);
+  expect([hasMoved(), video.count()]).toEqual([true, { attempts: 1, entries: 1 }]);
 });
 
 test('the effects go on if the other node stops before the hand-over', async () => {
