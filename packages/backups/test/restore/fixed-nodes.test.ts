@@ -2,6 +2,7 @@
 
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { closeAll, closesLater } from '@gaios/test-harness/alone';
 import { newFolder } from '@gaios/test-harness/log-folders';
@@ -52,15 +53,18 @@ const unreadable = () => {
   return { backups: { to: file } };
 };
 
-test('a single node refuses to start beside its backups, and waits a while for a destination that cannot be read', async () => {
+test('a single node refuses to start beside its backups, and waits for a destination that cannot be read', async () => {
   await (await live([1]))[0].close();
   await expect(run(1)).rejects.toMatchObject({ code: 'BACKUPS_EXIST', facts: { to } });
   await expect(run(1, { bootstrap: true })).rejects.toMatchObject({ code: 'BACKUPS_EXIST' });
   const away = unreadable();
-  const impatient = { silentAfterMs: 100 };
-  await expect(run(1, { ...away, tuning: impatient })).rejects.toMatchObject({ code: 'STORAGE_IO' });
-  setTimeout(() => rmSync(away.backups.to), 300);
-  expect((await write(await run(1, away))).result).toBe(1);
+  const [{ address: adminAddress }] = await localAddresses([1]);
+  const starting = run(1, { ...away, adminAddress });
+  const ready = () => fetch(`http://${adminAddress}/ready`).then((answer) => answer.text(), String);
+  while (!(await ready()).includes(`${away.backups.to} may have the backups`)) await sleep(50);
+  rmSync(away.backups.to);
+  expect((await write(await starting)).result).toBe(1);
+  expect(await ready()).not.toContain('has not joined');
 });
 
 test('a node with a new disk joins, also without the destination, but empty nodes alone serve nothing', async () => {

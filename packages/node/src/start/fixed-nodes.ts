@@ -1,7 +1,7 @@
 /** The second stage of a start with fixed `nodes`: what the node settles with its disk and its peers before its engine runs. */
 
 import { ROUNDS, type Inquiry } from '@gaios/autopilot/internal';
-import { checkMounted, refusal, surveyBackups } from '@gaios/backups/internal';
+import { refusal } from '@gaios/backups/internal';
 import { timeText } from '@gaios/backups/util/internal';
 import type { Configuration, StoredReplica } from '@gaios/core';
 import {
@@ -17,10 +17,19 @@ import {
 } from '@gaios/engine/internal';
 import type { NodeOptions, PendingRepair } from '@gaios/operations/internal';
 import { printable, type PeerAddress } from '@gaios/sm-base';
-import { openDestination } from './destination.ts';
+import { DestinationReader } from './destination.ts';
 
-/** An empty node tries to read the destination of its backups for this many times `silentAfterMs`, which is a minute by default. */
-const OUTAGE_SILENCES = 12;
+/** How many rounds an empty node gives the destination to answer, and pauses before it tries again. A second by default. */
+const PAUSE_ROUNDS = 4;
+
+type Backups = NonNullable<NodeOptions['backups']>;
+
+/** For the wait of an empty node that cannot read the destination of its backups. */
+export interface Waiting {
+  /** Ends the wait with its reason. */
+  readonly signal: AbortSignal | undefined;
+  readonly onWait: (why: string) => Promise<void>;
+}
 
 export class FixedStart {
   readonly #options: CheckedOptions;
@@ -57,18 +66,19 @@ export class FixedStart {
 
   /**
    * For people: why this node must not bootstrap a cluster, if it has no log, and has found that a cluster exists.
-   * Rejects with BACKUPS_EXIST if it has no peer to wait for, and as the destination does.
+   * Rejects with BACKUPS_EXIST if it has no peer to wait for.
    */
   async whyNoBootstrap(
     stored: ReadonlyMap<number, StoredReplica>,
     hasCheckpoints: boolean,
     backups: NodeOptions['backups'],
+    waiting: Waiting,
   ): Promise<string | undefined> {
     const { bootstrap, isBootstrapTrusted, nodes } = this.#options;
     if (!bootstrap || isBootstrapTrusted) return undefined;
     if ([...stored.values()].some((replica) => endOf(replica) > 0)) return undefined;
     if (hasCheckpoints) return BESIDE_CHECKPOINTS;
-    const besideOwn = backups && (await this.#besideBackups(backups));
+    const besideOwn = backups && (await this.#besideBackups(backups, waiting));
     if (besideOwn !== undefined) return besideOwn;
     // Any other voter would refuse the bootstrap, but a learner has no say in it.
     if (!bootstrapsAlone(this.#options) || nodes.length === 1) return undefined;
@@ -76,26 +86,32 @@ export class FixedStart {
     return learner && besideLearner(learner.nodeId);
   }
 
-  /** A node with peers only waits, because it may merely have got a new disk, and its peers may start later. */
-  async #besideBackups(backups: NonNullable<NodeOptions['backups']>): Promise<string | undefined> {
-    const [{ clusterName, nodes, tuning }, { clock }] = [this.#options, this.#ports];
-    const { cluster, isFolder } = openDestination(backups, clusterName);
-    const untilMs = clock.monotonicMs() + OUTAGE_SILENCES * tuning.silentAfterMs;
-    let survey: Awaited<ReturnType<typeof surveyBackups>> | undefined;
-    while (survey === undefined) {
-      try {
-        survey = await surveyBackups(cluster);
-      } catch (error) {
-        // A node can join its cluster while the destination is away.
+  /**
+   * The destination matters only to a node that may bootstrap. So a node that cannot read it asks its peers, and goes on
+   * with both until the destination answers or a peer has the log. This may take for ever.
+   */
+  async #besideBackups(backups: Backups, { signal, onWait }: Waiting): Promise<string | undefined> {
+    const [{ clusterName, nodes }, { clock }] = [this.#options, this.#ports];
+    const reader = new DestinationReader(backups, clusterName, clock);
+    const pauseMs = PAUSE_ROUNDS * this.#roundMs;
+    try {
+      await reader.read(pauseMs);
+      while (reader.survey === undefined) {
         const member = nodes.length > 1 ? (await this.#askAll()).find(({ hasLog }) => hasLog) : undefined;
+        if (reader.survey !== undefined) break;
         if (member !== undefined) return besideMember(member.nodeId);
-        if (clock.monotonicMs() >= untilMs) throw error;
-        await sleep(clock, this.#roundMs);
+        await onWait(`${reader.problem}. ${nodes.length > 1 ? UNTIL_READ_OR_JOINED : UNTIL_READ}`);
+        await sleep(clock, pauseMs);
+        signal?.throwIfAborted();
+        await reader.read(pauseMs);
       }
+    } finally {
+      reader.close();
     }
+    const { cluster, survey } = reader;
     const [latest] = survey.all;
-    if (latest === undefined && isFolder) checkMounted(cluster.to, {});
     if (latest === undefined) return undefined;
+    // A node with peers only waits, because it may merely have got a new disk, and its peers may start later.
     if (nodes.length > 1) return besideBackups(cluster.to, latest.lastMs);
     throw refusal(cluster, latest, 'Check `dataDir`, and that its volume is mounted', survey);
   }
@@ -137,6 +153,9 @@ export class FixedStart {
     return new Map(entries);
   }
 }
+
+const UNTIL_READ = 'This node starts as soon as it can read the destination';
+const UNTIL_READ_OR_JOINED = `${UNTIL_READ}, or reaches a node that has the log`;
 
 const BESIDE_CHECKPOINTS =
   'this node has no log, and bootstraps no cluster, because its data folder has the checkpoints of a cluster that exists. It joins as soon as it reaches a node that has the log. If no node has the log any more, restore the cluster from these checkpoints or from a backup (docs/recovery.md, "All nodes have lost their logs")';
