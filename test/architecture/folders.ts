@@ -55,7 +55,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'audits/unconfirmed': [],
     'audits/bytes': ['util', 'api', 'audits'],
     membership: ['util', 'api', 'context', 'recovery', 'requests'],
-    'checkpoints/snapshots': ['util', 'api', 'checkpoints'],
+    'checkpoints/snapshots': ['util', 'api', 'execution', 'checkpoints'],
     checkpoints: [
       'checkpoints/snapshots',
       'util',

@@ -56,6 +56,16 @@ class Account extends SnapshotStateMachine {
   }
 }
 
+/** Its load empties the account. Gaios makes no new object of it, since a private field needs a call. */
+class Resets extends Account {
+  readonly #empty = Number('0');
+
+  override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    await json(bytes);
+    this.cents = this.#empty;
+  }
+}
+
 /** Its load leaves the state as it is, which only a new object shows. */
 class Forgetful extends Account {
   override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
@@ -178,11 +188,10 @@ const WITH_HASH = {
 };
 
 /** All nodes have a wrong load. After a checkpoint and a restart, they must still have the payment. */
-const keepsLog = (voters: number) => (): Promise<void> =>
-  new Accounts().run(
-    () => new Forgetful(),
-    { ...OPTIONS, voters },
-    async (stage) => {
+const keepsLog =
+  (voters: number, make = (): Account => new Forgetful()) =>
+  (): Promise<void> =>
+    new Accounts().run(make, { ...OPTIONS, voters }, async (stage) => {
       const { cluster } = stage;
       await stage.pay();
       await cluster.complete(
@@ -192,10 +201,10 @@ const keepsLog = (voters: number) => (): Promise<void> =>
           .catch(() => {}),
       );
       await cluster.advance(SETTLED_MS);
-      await stage.getsReadyWith(() => new Forgetful());
+      expectEqual('the state after the test', stage.machines.get(1)?.cents, 100);
+      await stage.getsReadyWith(make);
       expectEqual('the state after a restart', stage.machines.get(voters)?.cents, 100);
-    },
-  );
+    });
 
 export const byteForkProbes = {
   oddResults: (): Promise<void> =>
@@ -307,5 +316,6 @@ export const byteForkProbes = {
 
   ownSnapshot: keepsLog(3),
   ownSnapshotAlone: keepsLog(1),
+  ownSnapshotInPlace: keepsLog(1, () => new Resets()),
   throwingHash: refused({ hashThrows: true }, { voters: 3 }),
 };

@@ -264,6 +264,16 @@ export const forkBugs = {
     ],
     'ownSnapshotAlone',
   ),
+  'running-object-not-tested': bug(
+    'a class that can have no new object replaces the log with a wrong snapshot',
+    [engine('checkpoints/snapshots/snapshot-tests'), 'verdict.lacksMemory !== true && hasHash', 'false'],
+    'ownSnapshotInPlace',
+  ),
+  'spoiled-state-is-used': bug(
+    'a group goes on with the state that the test of a snapshot has spoiled',
+    [engine('execution/executor'), 'if (spoiled === undefined) return;', 'if (spoiled !== null) return;'],
+    'ownSnapshotInPlace',
+  ),
   'throwing-hash-passes': bug(
     'a hash that throws passes the startup check',
     [

@@ -25,12 +25,13 @@ interface Reading {
   readonly slices: Slices;
   readonly clock: Clock;
   readonly timeoutMs: number;
+  readonly bytesMax?: number;
 }
 
 /** Rejects with what the machine throws, and if the snapshot is too large or takes too long. */
 export const readSnapshot = async (
   machine: SnapshotStateMachine,
-  { groupIdx, at, slices, clock, timeoutMs }: Reading,
+  { groupIdx, at, slices, clock, timeoutMs, bytesMax = SNAPSHOT_BYTES_MAX }: Reading,
 ): Promise<SnapshotInMemory> => {
   const snapshot = checkSnapshot(machine.beginSnapshot(groupIdx, slices, at));
   let isGivenUp = false;
@@ -39,8 +40,7 @@ export const readSnapshot = async (
     let size = 0;
     for await (const piece of snapshot.bytes) {
       if (isGivenUp) throw new GaiosError('ABORTED');
-      if ((size += checkPiece(piece).length) > SNAPSHOT_BYTES_MAX)
-        throw new Error('its snapshot is too large');
+      if ((size += checkPiece(piece).length) > bytesMax) throw new Error('its snapshot is too large');
       pieces.push(new Uint8Array(piece));
     }
     return pieces;

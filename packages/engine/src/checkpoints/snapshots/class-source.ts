@@ -1,6 +1,6 @@
 /**
  * Reads from the source text of a class whether Gaios can use a second object of it unnoticed (new-objects.ts). The patterns
- * accept only code that is evidently harmless. For any other class, the only consequence is that its snapshot is not tested.
+ * accept only code that is evidently harmless. For any other class, the only consequence is that no new object tests its snapshot.
  */
 
 const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^\\'\n])*'|"(?:\\.|[^\\"\n])*"|`(?:\\.|[^\\`$])*`/g;

@@ -18,6 +18,7 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { isTyped, versionOf } from '@gaios/sm-base/internal';
+import { codeOf } from './class-source.ts';
 import { hasMark, isUnloaded, lacking, markEmptied, measureFields, type Measure } from './lost-fields.ts';
 import { isSavedState } from './method-source.ts';
 import { NewObjects } from './new-objects.ts';
@@ -32,7 +33,7 @@ export type SnapshotVerdict =
   | { readonly kind: 'passed'; readonly uncompared: readonly string[] }
   /** The state is like the initial one, before or after the load, so a later snapshot has to be tested. */
   | { readonly kind: 'empty' }
-  | { readonly kind: 'impossible'; readonly why: string }
+  | { readonly kind: 'impossible'; readonly why: string; readonly lacksMemory?: true }
   | { readonly kind: 'failed'; readonly why: string; readonly thrown?: string };
 
 export interface WrittenSnapshot extends SnapshotDigest {
@@ -40,7 +41,7 @@ export interface WrittenSnapshot extends SnapshotDigest {
 }
 
 export interface SnapshotTester {
-  /** Why no test is possible, if that is known beforehand. */
+  /** Why no new object can be tested, if that is known beforehand. */
   readonly obstacle: string | undefined;
   /** Notes what the running object is like. Call it while the machine has the state of the snapshot, and is idle. */
   observe(at: StateContext, usesHash: boolean, slices: Slices): Promise<void>;
@@ -102,6 +103,7 @@ class LocalTester implements SnapshotTester {
   }
 
   async observe(at: StateContext, usesHash: boolean, slices: Slices): Promise<void> {
+    if (this.obstacle !== undefined) return;
     this.#at = at;
     this.#hash = usesHash ? await this.#hashOf(this.#machine, slices).catch(() => undefined) : undefined;
     this.#fields = this.#hash === undefined ? measureFields(this.#machine) : [];
@@ -112,16 +114,21 @@ class LocalTester implements SnapshotTester {
     written: WrittenSnapshot,
     slices: Slices,
   ): Promise<SnapshotVerdict> {
+    if (!hasRoomFor(written.size))
+      return { kind: 'impossible', why: 'the process has no memory for a second state', lacksMemory: true };
     if (this.obstacle !== undefined) return impossible(this.obstacle);
-    if (!hasRoomFor(written.size)) return impossible('the process has no memory for a second state');
     const [initial, present] = [await this.#initial, await this.#snapshotOfNew(slices)];
     if (initial === undefined || present === undefined) return impossible('a new object gives no snapshot');
     // A load would put the state of the checkpoint into whatever the two objects share.
     if (present.sha256 !== initial.sha256)
       return impossible('new objects give different snapshots, so they may share state with the running one');
     const made = this.#objects.make();
-    if (written.sha256 === initial.sha256 && (await this.#isLikeRunning(made, slices)))
-      return { kind: 'empty' };
+    if (written.sha256 === initial.sha256 && (await this.#isLikeRunning(made, slices))) {
+      // A new object shares the hash of a state that is outside, so the snapshot may only seem to be empty.
+      const isOutside =
+        this.#hash !== undefined && !/\b(?:this|super)\b/.test(codeOf(Reflect.get(made, 'stateHash')));
+      return isOutside ? impossible('its state is outside the object') : { kind: 'empty' };
+    }
     const verdict = await this.#load(made, pieces, written, slices).catch(
       (error: unknown): SnapshotVerdict =>
         this.#objects.hasLateField

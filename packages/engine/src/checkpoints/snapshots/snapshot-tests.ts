@@ -1,14 +1,22 @@
 /**
  * Tests the first snapshot that this process makes of each version of a `SnapshotStateMachine`, before its checkpoint enters
  * the store. A checkpoint whose snapshot fails is discarded. So no start loads it, no peer or backup gets it, and the log stays.
+ * The test uses a new object. Only if that is impossible, and the class has a hash, it uses the running one.
  */
 
 import type { SnapshotTest } from '@gaios/checkpoint/internal';
-import { GaiosError, type Slices, type StateContext, type StateMachine } from '@gaios/sm-base';
+import {
+  GaiosError,
+  type Slices,
+  type SnapshotStateMachine,
+  type StateContext,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { classInWords } from '../../api/machine-results.ts';
 import { waitUntil } from '../../util/sleep.ts';
 import { limited } from '../../util/with-timeout.ts';
 import type { CheckpointedGroup, CheckpointShared } from '../types.ts';
+import { RunningObjectTest } from './running-object.ts';
 import {
   snapshotTesterOf,
   type SnapshotTester,
@@ -28,6 +36,7 @@ const SILENCES_MAX = 30;
 
 interface Tested {
   readonly tester: SnapshotTester;
+  readonly running: RunningObjectTest;
   /** The version that needs no further test. */
   doneAt?: number;
   /** Why the last test has failed, for the status. */
@@ -63,20 +72,27 @@ export class SnapshotTests {
     for (const machine of machines.users()) {
       if (this.#machines.has(machine)) continue;
       const tester = snapshotTesterOf(machine, groupIdx);
-      this.#machines.set(machine, tester && { tester });
+      this.#machines.set(
+        machine,
+        tester && {
+          tester,
+          running: new RunningObjectTest(this.#shared, this.#group, machine as SnapshotStateMachine),
+        },
+      );
     }
   }
 
   /** Call when a snapshot begins. `slices` are those of its checkpoint. Returns undefined if it needs no test. */
   begin(machine: StateMachine, at: StateContext, slices: Slices): SnapshotTest | undefined {
-    const { executor, condition } = this.#group;
+    const { executor, condition, audit } = this.#group;
     const tested = this.#machines.get(machine);
     // The checkpoint of a replica that was stopped only keeps its state for the operator.
     if (tested === undefined || tested.doneAt === at.version || condition.now.kind !== 'trusted')
       return undefined;
     const { tester } = tested;
     const conclude = (verdict: SnapshotVerdict): void => this.#conclude(machine, tested, at, verdict);
-    if (tester.obstacle !== undefined) {
+    const hasHash = machine.stateHash !== undefined && audit.comparison.mayHash(machine.smId);
+    if (tester.obstacle !== undefined && !hasHash) {
       conclude({ kind: 'impossible', why: tester.obstacle });
       return undefined;
     }
@@ -94,7 +110,9 @@ export class SnapshotTests {
     const run: SnapshotTest['run'] = async (pieces, written) => {
       const test = (): Promise<SnapshotVerdict> =>
         this.#test(tester, pieces, written, slices, aborter.signal);
-      conclude(await observed.then(() => this.#shared.examiners.take(test)).finally(release));
+      const verdict = await observed.then(() => this.#shared.examiners.take(test)).finally(release);
+      const usesRunning = verdict.kind === 'impossible' && verdict.lacksMemory !== true && hasHash;
+      conclude((usesRunning ? await tested.running.run(written.size, aborter.signal) : undefined) ?? verdict);
     };
     return { run, abort: () => (aborter.abort(), release()) };
   }
