@@ -6,7 +6,7 @@
 
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import { initialRow, isOpenRow, reasonOf, sleep } from '@gaios/engine/internal';
+import { initialRow, isOpenRow, reasonOf, reasonWithoutValues, sleep } from '@gaios/engine/internal';
 import type { ServedGroup, SlotRow, SlotTable } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import type { MachinesContext } from '../machines/context.ts';
@@ -91,12 +91,15 @@ const add = <Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void
   void (lists.get(key)?.push(value) ?? lists.set(key, [value]));
 
 /** What `exportSlot` has thrown may quote users' data, so only the node's log has it. */
-const textOf = (error: unknown): string =>
-  error instanceof GaiosError && error.code === 'MACHINE_QUERY_FAILED'
-    ? "exportSlot has thrown; see the nodes' logs for the cause"
-    : error instanceof GaiosError && error.code === 'GROUP_STALLED'
-      ? 'a group is stalled'
-      : reasonOf(error);
+const textOf = (error: unknown): string => {
+  const code = error instanceof GaiosError ? error.code : undefined;
+  if (code === 'MACHINE_QUERY_FAILED') return "exportSlot has thrown; see the nodes' logs for the cause";
+  if (code === 'GROUP_STALLED') return 'a group is stalled';
+  // Here, these two say what is wrong with a page, and quote none of it.
+  return code === 'INVALID_ARGUMENT' || code === 'VALUE_TOO_LARGE'
+    ? reasonOf(error)
+    : reasonWithoutValues(error);
+};
 
 export class SlotDriver {
   readonly #context: MachinesContext;

@@ -4,7 +4,7 @@ import { votersOf } from '@gaios/core';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { commandReply, invalid } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, type SlotPage, type StateMachine } from '@gaios/sm-base';
-import { SLOTS_SM_ID, versionOf } from '@gaios/sm-base/internal';
+import { isThrownByMachine, SLOTS_SM_ID, versionOf } from '@gaios/sm-base/internal';
 import {
   checkPlace,
   initialRow,
@@ -136,7 +136,8 @@ export class SlotRequests {
     const [{ groupIdx, tuning }, { smId }] = [this.#group, this.#machine];
     const { result } = await this.#read({ ...options, exports: slot }, smId, cursor).catch(
       (error: unknown) => {
-        if (error instanceof GaiosError && error.facts['culprit'] !== groupIdx) throw error;
+        const isOfGaios = error instanceof GaiosError && !isThrownByMachine(error);
+        if (isOfGaios && error.facts['culprit'] !== groupIdx) throw error;
         throw new GaiosError('MACHINE_QUERY_FAILED', reasonOf(error), {
           facts: { groupIdx, smId },
           cause: error,

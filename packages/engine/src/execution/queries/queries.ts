@@ -2,7 +2,7 @@
 
 import { GaiosError, type QueryContext, type SlotPlace, type SMFac } from '@gaios/sm-base';
 import { isThenable, whileReadable } from '@gaios/sm-base/internal';
-import { isOnThread, resultForCaller } from '../../api/machine-results.ts';
+import { isOnThread, resultForCaller, thrownBy } from '../../api/machine-results.ts';
 import { QueryWindow } from './query-window.ts';
 import type { StallPoint } from '../stalls.ts';
 import { Uncopyable } from '../../util/plain-copy.ts';
@@ -105,7 +105,7 @@ export class Queries {
             : machine.exportSlot?.(exports, query.query as string | undefined, at),
         );
     } catch (error) {
-      return query.fail(error);
+      return this.#failByMachine(query, error);
     }
     if (!isThenable(result)) return answer(query, instanceId, resultForCaller(machine, result));
     void this.#await(query, instanceId, isOnThread(machine) ? this.#inWindow(result, slice) : result);
@@ -129,11 +129,16 @@ export class Queries {
     try {
       answer(query, instanceId, resultForCaller(this.#machines.get(query.smId), await result));
     } catch (error) {
-      query.fail(error);
+      this.#failByMachine(query, error);
     }
     this.#underWay.delete(point);
     if (this.#underWay.size === 0) this.#underWay = undefined;
     this.#ended();
+  }
+
+  /** The status tells of an export that fails, and must know whose words the error has. */
+  #failByMachine(query: Query, error: unknown): void {
+    query.fail(query.exports === undefined ? error : thrownBy(this.#machines.get(query.smId), error));
   }
 }
 
