@@ -10,10 +10,8 @@ import {
   type SmId,
 } from '@gaios/sm-base';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { SessionTable } from '../../engine/src/execution/session-table.ts';
 import { groupOfKey, StrictMachine, type Node } from '../../node/src/index.ts';
-import { Deployments, VERSION_TOPIC } from '../src/bytes/deployments.ts';
-import { ForwardedRequests } from '../src/machines/forwarded.ts';
+import { ByteSessions } from '../src/bytes/sessions.ts';
 
 /** What a node's store keeps through a restart. */
 const stores = new Map<string, { sum: number; instanceId: number }>();
@@ -68,17 +66,12 @@ const start = async (options: TestClusterOptions = {}) => {
 const failureOf = (call: Promise<unknown>) => cluster.complete(call.catch((error) => error));
 afterEach(() => cluster.close());
 
-/** All nodes answer as if they did not know the table of sessions. */
-const withoutTheTable = () => {
-  const received = Reflect.get(ForwardedRequests.prototype, 'received');
-  return jest.spyOn(ForwardedRequests.prototype, 'received').mockImplementation(function (...parameters) {
-    const handler = this.handlers.get(VERSION_TOPIC);
-    this.handlers.delete(VERSION_TOPIC);
-    const ended = received.apply(this, parameters);
-    this.handlers.set(VERSION_TOPIC, handler);
-    return ended;
+/** A session opens without an entry, as under Gaios 0.12.0 while a member was down. */
+const withoutTheTable = () =>
+  jest.spyOn(ByteSessions.prototype, 'open').mockImplementation(() => {
+    const { gid, executedUpTo } = cluster.node(1).status().groups[0];
+    return Promise.resolve({ gid, id: executedUpTo.toString(16).padStart(12, '0').padEnd(32, 'a') });
   });
-};
 
 /** Its results are its values, or `RESULTS` for an empty one. */
 class Echo extends SnapshotStateMachine {
@@ -212,7 +205,6 @@ test('a session from before the table goes on in it, and a purge then erases its
   const old = withoutTheTable();
   const { client, echoes, loseAnswer } = await startEchoes();
   const first = await loseAnswer(Buffer.from('first'));
-  await expect(cluster.complete(cluster.node(1).purge())).rejects.toThrow('cannot be erased');
   old.mockRestore();
   await cluster.complete(cluster.node(2).stateMachine(SUM).propose(ONE));
   await restartAll();
@@ -229,21 +221,6 @@ test('a session from before the table goes on in it, and a purge then erases its
   expect(echoes.slice(1).map(({ count }) => count)).toEqual([7, 7, 7]);
 });
 
-test('a busy group asks members that lack the table for it less and less often', async () => {
-  withoutTheTable();
-  await startEchoes();
-  const handle = cluster.node(1).stateMachine(SUM);
-  await cluster.complete(handle.propose(ONE));
-  const survey = jest.spyOn(Deployments.prototype, 'attempt');
-  for (let count = 0; count < 100; count++) {
-    await cluster.complete(handle.propose(ONE));
-    await cluster.advance(100);
-  }
-  const { length } = survey.mock.calls;
-  jest.restoreAllMocks();
-  expect(length).toBe(6);
-});
-
 test('a purge keeps the results that are newer than its age', async () => {
   const repeat = await (await startEchoes()).loseAnswer(Buffer.from('new'));
   await cluster.complete(cluster.node(1).purge({ olderThanMs: 3_600_000 }));
@@ -251,60 +228,24 @@ test('a purge keeps the results that are newer than its age', async () => {
 });
 
 test.each([
-  ['is down', () => cluster.crash(3), false],
-  ['is ready for it', () => {}, true],
-])('whether a session writes an entry if a member %s', async (_, change, writes) => {
-  await startEchoes();
-  await Promise.resolve(change());
-  await cluster.advance(5_000);
-  const execute = jest.spyOn(SessionTable.prototype, 'execute');
-  await cluster.complete(cluster.node(1).stateMachine(SUM).propose(ONE));
-  expect(execute.mock.calls.length > 0).toBe(writes);
-  execute.mockRestore();
-});
-
-test('a session that has opened while a member was down gets the table when that member returns', async () => {
-  await startEchoes();
-  cluster.crash(3);
-  await cluster.advance(5_000);
-  const use = async () => {
-    for (let round = 0; round < 3; round++) {
-      await cluster.complete(
-        Promise.all([1, 2, 3].map(() => cluster.node(1).stateMachine(SUM).propose(ONE))),
-      );
-      await cluster.advance(1_000);
-    }
-  };
-  await use();
-  const execute = jest.spyOn(SessionTable.prototype, 'execute');
-  const survey = jest.spyOn(Deployments.prototype, 'attempt');
-  await use();
-  await cluster.complete(cluster.boot(3, { holdUpgrades: true }));
-  await cluster.waitForConvergence();
-  await use();
-  const counts = [execute, survey].map(({ mock }) => mock.calls.length);
-  jest.restoreAllMocks();
-  expect(counts).toEqual([3, 1]);
-});
-
-test('a value in doubt is void although its session has opened before the members could answer', async () => {
+  ['is down', (nodeId: number) => cluster.crash(nodeId)],
+  [
+    'is silent',
+    (nodeId: number) =>
+      cluster.partition([cluster.nodeIds.filter((each) => each !== nodeId), [nodeId]], { silent: true }),
+  ],
+])('a value in doubt does not run after a read has missed it, although a member %s', async (_, lose) => {
   await start();
   const leader = cluster.leaderOf(0)!;
-  const [other, silent] = cluster.nodeIds.filter((nodeId) => nodeId !== leader.nodeId);
+  const [other, lost] = cluster.nodeIds.filter((nodeId) => nodeId !== leader.nodeId);
+  await Promise.resolve(lose(lost));
   const handle = leader.stateMachine(SUM, { groupIdx: 0 });
-  const execute = jest.spyOn(SessionTable.prototype, 'execute');
-  cluster.partition([[leader.nodeId, other], [silent]], { silent: true });
-  cluster.disk(other).delayMs = () => 400;
-  expect(await failureOf(handle.propose(ONE, { timeoutMs: 350 }))).toMatchObject({ outcome: 'unknown' });
-  const whileOpen = execute.mock.calls.length;
+  await cluster.complete(handle.propose(ONE));
+  cluster.disk(other).delayMs = () => 2_000;
+  expect(await failureOf(handle.propose(ONE, { timeoutMs: 50 }))).toMatchObject({ outcome: 'unknown' });
   cluster.disk(other).delayMs = () => 1;
-  cluster.heal();
   const sum = await cluster.complete(handle.read('sum'));
-  const afterClose = execute.mock.calls.length;
   await cluster.advance(5_000);
-  execute.mockRestore();
-  // The session has opened without the table. Its close has gone through the table, which alone can make the value void.
-  expect([whileOpen, afterClose > 0]).toEqual([0, true]);
   expect(await cluster.complete(handle.read('sum'))).toEqual(sum);
 });
 
