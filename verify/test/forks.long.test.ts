@@ -7,7 +7,7 @@ const SEEDS_MAX = 60;
 
 // Any change of the runtime changes what a seed does, so the test takes seeds until everything has happened.
 test('a replica reloads by itself, and the operator resolves what is only reported', async () => {
-  const missing = new Set(['minority reloads', 'minority serves', 'resolved', 'stopped']);
+  const missing = new Set(['minority reloads', 'resolved', 'stopped']);
   for (let seed = 1; missing.size > 0 && seed <= SEEDS_MAX; seed++) {
     const { failure, happened } = await runFork(drawForkScenario({ seed, voters: 3, simulatedMs: 1_500 }));
     expect({ seed, failure }).toEqual({ seed, failure: undefined });

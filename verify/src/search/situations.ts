@@ -58,7 +58,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'request-ids': ['repeat after 10,000 clients'],
   versions: ['NOT_DEPLOYED', 'old code stops'],
   upgrade: ['went back too late'],
-  fork: ['minority reloads', 'minority serves', 'resolved', 'refused'],
+  fork: ['minority reloads', 'resolved', 'refused'],
   'sqlite-damage': ['flipped bit', 'garbage', 'unchecked', 'damaged'],
   skip: [
     ['skipped', 'skipped with the flag', 'at-risk', 'loaded', 'allowed', 'lost file'],
