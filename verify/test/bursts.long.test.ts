@@ -18,9 +18,7 @@ test.each(hardships)(
     for (let seed = 1; seed <= share(3, 40); seed++) {
       const { failure, executed } = await run(seed, { hardship });
       const isOpen = seed === OPEN.seed && hardship === OPEN.hardship;
-      const known = isOpen
-        ? expect.stringMatching(/^trouble: each value has crossed the link 2>1 2\.\d+ times$/)
-        : undefined;
+      const known = isOpen ? 'trouble: each value has crossed the link 2>1 2.04 times' : undefined;
       expect({ seed, failure: failure?.message }).toEqual({ seed, failure: known });
       expect(executed).toBeGreaterThan(2);
     }
