@@ -1,7 +1,7 @@
 /** Processes of `gaios serve` with two groups, the steps of a rolling restart, and callers that sell meanwhile. */
 
 import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@gaios/client';
 import { freePort } from '../support/ports.ts';
@@ -78,8 +78,7 @@ export class Served {
         GAIOS_SECRET_FILE: `${this.folder}.secret`,
         GAIOS_ADMIN_ADDRESS: admin,
         GAIOS_CLIENTS_ADDRESS: client,
-        // The releases before 0.12.0 need no such option, and refuse it.
-        ...(resolve(checkout) === resolve(THIS_CHECKOUT) && { GAIOS_CLIENTS_ALLOW_ANONYMOUS: 'true' }),
+        GAIOS_CLIENTS_ALLOW_ANONYMOUS: 'true',
         GAIOS_TUNING_COMPARE_INTERVAL_MS: '500',
         ...env,
       },

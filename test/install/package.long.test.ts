@@ -172,7 +172,7 @@ needs('git')(
     };
     const before = await hashesIn(await projectWith(await buildRelease(COMMITS['0.12.0']), 'was'));
     expect(new Set(before).size).toBe(2);
-    // A release has its own copy of the adapter, whose `prepare` is corrected.
+    // A release has its own copy of the adapter, which now keeps the digits of large integers in relations.
     expect((await hashesIn(project)).map((hash, at) => hash === before[at])).toEqual([true, false]);
   },
   LONG_MS,
