@@ -331,6 +331,8 @@ test.each(archives)(
     await run('tar', ['-xf', join(DATA, archive), '-C', scratch]);
     const written = JSON.parse(readFileSync(join(scratch, 'written.json'), 'utf8'));
     await expectByKind[written.kind](join(scratch, 'data'), written);
+    // A running node may rename a folder while it is listed.
+    await killAll();
     expectNothingSetAside(scratch);
   },
   600_000,

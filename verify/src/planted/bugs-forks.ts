@@ -271,7 +271,11 @@ export const forkBugs = {
   ),
   'spoiled-state-is-used': bug(
     'a group goes on with the state that the test of a snapshot has spoiled',
-    [engine('execution/executor'), 'if (spoiled === undefined) return;', 'if (spoiled !== null) return;'],
+    [
+      engine('execution/executor'),
+      'if (spoiled === undefined) return;',
+      'if (spoiled === undefined || at.isLoad) return;',
+    ],
     'ownSnapshotInPlace',
   ),
   'throwing-hash-passes': bug(

@@ -274,15 +274,19 @@ describe('checkpoints that a differing replica has made itself', () => {
   };
 
   test('are deleted if it restarts while it loads the state of the others', async () => {
-    let loads = false;
+    let loads = true;
     class Slow extends Hashed {
       override loadSnapshot(groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
         return loads ? super.loadSnapshot(groupIdx, bytes) : new Promise(() => {});
       }
     }
-    world = await start(() => new Slow(), { checkpointEveryInstances: 0 });
+    world = await start((nodeId) => (nodeId === 3 ? new Slow() : new Hashed()), {
+      checkpointEveryInstances: 0,
+    });
     await world.propose(1, 2);
+    // The test of this first snapshot loads it, too.
     const { id } = await world.cluster.complete(world.cluster.node(3).checkpoint(0));
+    loads = false;
     await differ(2);
     const receiving = (): unknown => world.cluster.node(3).status().groups[0]?.checkpoints?.receiving;
     await world.cluster.until('node 3 to load', () => receiving() === 'installing');
