@@ -274,23 +274,20 @@ describe('checkpoints that a differing replica has made itself', () => {
   };
 
   test('are deleted if it restarts while it loads the state of the others', async () => {
-    let loads = true;
+    let hanging: LogMachine | undefined;
     class Slow extends Hashed {
       override loadSnapshot(groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-        return loads ? super.loadSnapshot(groupIdx, bytes) : new Promise(() => {});
+        return this === hanging ? new Promise(() => {}) : super.loadSnapshot(groupIdx, bytes);
       }
     }
-    world = await start((nodeId) => (nodeId === 3 ? new Slow() : new Hashed()), {
-      checkpointEveryInstances: 0,
-    });
+    world = await start(() => new Slow(), { checkpointEveryInstances: 0 });
     await world.propose(1, 2);
-    // The test of this first snapshot loads it, too.
     const { id } = await world.cluster.complete(world.cluster.node(3).checkpoint(0));
-    loads = false;
+    // The test of that first snapshot has loaded it, too.
+    hanging = world.machine(3);
     await differ(2);
     const receiving = (): unknown => world.cluster.node(3).status().groups[0]?.checkpoints?.receiving;
     await world.cluster.until('node 3 to load', () => receiving() === 'installing');
-    loads = true;
     await world.cluster.restart(3);
     await world.cluster.advance(100);
     const ids = world.cluster
