@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { bounded, CallError, type Client, type Consistency } from '@gaios/client';
 import type { SmId, StateMachineHandle } from '@gaios/client';
 import { SeededRandom } from '@gaios/testkit';
-import type { Node } from 'gaios';
+import { GaiosError, type Node } from 'gaios';
 import { slotMovesOf } from 'gaios/internal';
 import { runWithOutsiders } from '../sim/run.ts';
 import { RollingRestarts, wholeHistory, type World } from '@gaios/testkit/internal';
@@ -130,6 +130,13 @@ class Workload extends HostWorkload<Task> {
     const deployment = { seed, first: 0, last: 1, goesBack: false, world, attend: () => {} };
     this.#restarts = isDeployed ? new RollingRestarts(deployment) : undefined;
     if (isDeployed) this.count('second version');
+    // A version waits only for the members of its group. So a node that was removed may meet it with the old code.
+    world.watcher.expectedStalls.push(
+      (nodeId, error) =>
+        error instanceof GaiosError &&
+        error.code === 'MACHINE_VERSION_NEWER' &&
+        !world.roster.isMember(nodeId, error.facts['groupIdx'] as number),
+    );
     this.#mayStall = faults.some(({ kind }) => kind === 'throwingMachine');
     // Nobody knows beforehand which group a value will reach. The checker of slots follows the values instead.
     world.watcher.operations.hasOtherProposers = true;
