@@ -109,11 +109,19 @@ export const encodeBatch = (
   return bytes;
 };
 
+const plainPayload = (memory: ArrayBufferLike, at: number, length: number, _smId: number): Uint8Array =>
+  new Uint8Array(memory, at, length);
+
 /**
- * Decodes a frame of `size` bytes, which begins at `first`. The payloads are views of `bytes`.
+ * Decodes a frame of `size` bytes, which begins at `first`. The payloads are views of `bytes`, which `payloadOf` makes.
  * @throws GaiosError STORAGE_DAMAGED if the frame is invalid
  */
-export const decodeBatch = (bytes: Uint8Array, first = 0, size = bytes.length - first): Batch => {
+export const decodeBatch = (
+  bytes: Uint8Array,
+  first = 0,
+  size = bytes.length - first,
+  payloadOf = plainPayload,
+): Batch => {
   const view = viewOf(bytes);
   // Read once, because V8 does not inline this getter.
   const { buffer } = bytes;
@@ -144,14 +152,15 @@ export const decodeBatch = (bytes: Uint8Array, first = 0, size = bytes.length - 
       storageId = readHex(view, of + 2);
       boot = view.getUint32(of + 18, true);
     }
+    const smId = view.getUint32(from + 18, true);
     const proposal = {
       nodeId,
       storageId,
       boot,
       seq: readSafe(view, start, at + 2),
       floor: readSafe(view, start, at + 10),
-      smId: view.getUint32(from + 18, true),
-      payload: new Uint8Array(buffer, from + ENTRY_BYTES, length),
+      smId,
+      payload: payloadOf(buffer, from + ENTRY_BYTES, length, smId),
     };
     if (i === 0) proposals = [proposal];
     else proposals.push(proposal);
