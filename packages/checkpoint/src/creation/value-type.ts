@@ -1,8 +1,10 @@
 /** Decides the type of the value that a machine gets. Execution, the replay for a checkpoint and offline replays all ask here. */
 
-import { Buffer } from 'node:buffer';
 import { RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import { isTyped, RUNS_ON_THREADS, type LoggedOperation } from '@gaios/sm-base/internal';
+
+/** Kept here, because the global is a getter, which is slow to read for each operation. */
+const { Buffer } = globalThis;
 
 /** A Buffer that shares its memory with the value. */
 export const asBuffer = (value: Uint8Array): Uint8Array =>
