@@ -23,3 +23,4 @@ export {
   type SeriesEntry,
 } from '@gaios/backups/internal';
 export { nodeRows } from '@gaios/operations/internal';
+export { ByteSessions } from '@gaios/services/internal';

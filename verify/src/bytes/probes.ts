@@ -2,6 +2,7 @@
 
 import { StateMachine } from '@gaios/sm-base';
 import type { TestCluster } from '@gaios/testkit/cluster';
+import { ByteSessions } from 'gaios/internal';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { leftInMemory } from '../leftovers/inside.ts';
 import { silenceClients } from '../request-ids/probes.ts';
@@ -31,16 +32,27 @@ class Echo extends StateMachine<string> {
   }
 }
 
+/** Lets the next session open without an entry, as Gaios 0.12.0 did while a member was down. */
+const openOnceWithoutEntry = (cluster: TestCluster): void => {
+  const { prototype } = ByteSessions;
+  const original = Object.getOwnPropertyDescriptor(prototype, 'open')!;
+  prototype.open = () => {
+    Object.defineProperty(prototype, 'open', original);
+    const { gid, executedUpTo } = cluster.node(1).status().groups[0]!;
+    return Promise.resolve({ gid, id: executedUpTo.toString(16).padStart(12, '0').padEnd(32, 'a') });
+  };
+};
+
 /** A command is executed and its answer is lost. Its repeat arrives after `forget` has made the group forget its session. */
 const repeatAfter = (
-  isLearnerDown: boolean,
+  isOldSession: boolean,
   forget: (cluster: TestCluster) => Promise<void>,
 ): Promise<void> => {
   const sum = new Sum();
   const stateMachines = (_: number, nodeId: number): Sum[] => [nodeId === 1 ? sum : new Sum()];
-  const options = { voters: 1, learners: isLearnerDown ? 1 : 0, stateMachines, clients: { expose: [1] } };
+  const options = { voters: 1, stateMachines, clients: { expose: [1] } };
   return onCluster(options, async (cluster) => {
-    if (isLearnerDown) cluster.crash(2);
+    if (isOldSession) openOnceWithoutEntry(cluster);
     const handle = (await cluster.connect({ via: [1] })).stateMachine(1);
     await cluster.complete(handle.propose(NOTHING));
     const end = handle.propose(ONE, { timeoutMs: 7_200_000 }).catch(({ code, outcome }) => [code, outcome]);
@@ -54,7 +66,7 @@ const repeatAfter = (
   });
 };
 
-/** A member is down, so the group has no table of sessions yet. Other clients displace a session, and its hour passes. */
+/** A session of an earlier release is outside the table. Other clients displace that session, and its hour passes. */
 const forgottenSession = (): Promise<void> =>
   repeatAfter(true, async (cluster) => {
     await silenceClients(cluster);

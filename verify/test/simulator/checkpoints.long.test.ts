@@ -26,7 +26,7 @@ test(
   async () => {
     const failed: string[] = [];
     let [made, installed] = [0, 0];
-    for (let seed = 1; seed <= 12; seed++) {
+    for (let seed = 1; seed <= 20; seed++) {
       const report = await runScenario(drawScenario({ seed, mix: 'checkpoints', simulatedMs: 4_000 }));
       const replay = `pnpm sim --seed ${seed} --mix checkpoints --ms 4000`;
       if (report.failure !== undefined) failed.push(`${replay}\n${report.failure.message}`);

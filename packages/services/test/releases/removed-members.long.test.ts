@@ -16,7 +16,12 @@ const remove = ({ cluster }: Fleet, nodeId: number, groupIdx: number): Promise<u
 // Without a directory of groups, a node keeps such a replica, and the leader sends it nothing more.
 describe('a replica that was removed from its group', () => {
   test('holds back neither an adoption nor the next release', async () => {
-    const fleet = await start({ groupCount: 2, stateMachines: asClasses(FIRST) });
+    // The removed replica must be a follower, so node 1 keeps the lead.
+    const fleet = await start({
+      groupCount: 2,
+      node: { balanceMasters: false },
+      stateMachines: asClasses(FIRST),
+    });
     const { cluster } = fleet;
     await fleet.call('add', 1, { groupIdx: 1 });
     await cluster.deploy(FIRST, { ...NONE, holdUpgrades: true });
