@@ -4,9 +4,9 @@ import { codeOf, membersOf, wordsIn, type Method } from './class-source.ts';
 
 /** The methods of a logger. Nothing depends on a call of one. */
 export const LOGS = /^(?:trace|debug|info|log|warn|error)$/;
-/** Functions whose result may be dropped although they change nothing but their arguments, such as those that consume a stream. */
+/** Functions whose result may be dropped although they change nothing but their arguments, such as those that consume a stream. A bundler may number their names. */
 const HARMLESS_FUNCTION =
-  /^(?:super|if|for|while|switch|catch|return|yield|await|async|console|Object|Promise|pipeline|finished|json|text|buffer|arrayBuffer|once|sleep|(?:assert|check|validate)\w*)$/;
+  /^(?:super|if|for|while|switch|catch|return|yield|await|async|console|Object|Promise|(?:pipeline|finished|json|text|buffer|arrayBuffer)\d*|once|sleep|(?:assert|check|validate)\w*)$/;
 const DECLARATION =
   /\b(?:const|let|var|function)\b\s*(?:[[{][^;]*?[\]}]\s*(?:=|of)|[\w$]+)|,\s*[\w$]+\s*=(?!=)|\([^()]*\)\s*=>|[\w$]+\s*=>/g;
 /** An assignment, or a call that changes a collection. It captures the variable with which the target begins. */
