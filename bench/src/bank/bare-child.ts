@@ -7,7 +7,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { Log } from '../bare/path.ts';
+import { Journal } from '../floor/journal.ts';
 import { serveChild } from '../harness/serve-child.ts';
 import { OPENING_CENTS, type Totals, type Transfer } from './accounts.ts';
 import { dial, TOTALS } from './bare.ts';
@@ -26,7 +26,7 @@ interface Waiting {
 
 const LATE_MS = 20;
 
-let log: Log;
+let journal: Journal;
 let accounts: { cents: number; sent: number }[] = [];
 
 const execute = ({ from, to, cents }: Transfer): void => {
@@ -40,7 +40,7 @@ const totals = (): Totals =>
 
 const follow = (leader: WebSocket): void =>
   void leader.on('message', (batch: Buffer) => {
-    log.append(batch);
+    journal.commit(batch);
     leader.send('');
     for (const transfer of JSON.parse(batch.toString()) as Transfer[]) execute(transfer);
   });
@@ -57,7 +57,7 @@ const lead = (near: WebSocket, late: WebSocket): ((caller: WebSocket) => void) =
     batch = [];
     owed.push(...transfers);
     near.send(bytes);
-    log.append(bytes);
+    journal.commit(bytes);
   };
   near.on('message', () => {
     for (const { caller, transfer } of inFlight.shift()!) {
@@ -76,7 +76,7 @@ const lead = (near: WebSocket, late: WebSocket): ((caller: WebSocket) => void) =
 
 serveChild({
   start: async ({ file, accounts: length, followers }: BareStart): Promise<number> => {
-    log = new Log(file);
+    journal = new Journal(file);
     accounts = Array.from({ length }, () => ({ cents: OPENING_CENTS, sent: 0 }));
     const [near, late] = await Promise.all((followers ?? []).map(dial));
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });

@@ -1,5 +1,5 @@
 /**
- * Three nodes in three processes on loopback, with their folders. If one node has to lead all groups, the others have
+ * Nodes on loopback, each with its own process and folder. If one node has to lead all groups, the others have
  * such long election delays (public tuning) that they do not campaign while it is there. If one of them still becomes
  * leader because it started first, it hands over.
  */
@@ -10,7 +10,7 @@ import type { NodeAddress } from 'gaios';
 import { launch, type Build } from '../harness/builds.ts';
 import { Child, onOneCore } from '../harness/child.ts';
 import type { LoadResult } from '../harness/load.ts';
-import type { ClusterLoad } from './node-child.ts';
+import type { ClusterLoad } from './serve-discard.ts';
 import { leaderOf, SPREAD } from './placement.ts';
 import type { NodeChildOptions } from './serve-node.ts';
 import { endedChildrenCpuMs, usageOf, type Usage } from '../harness/usage.ts';
@@ -19,9 +19,11 @@ import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
 export interface ClusterOptions extends Omit<Build, 'name'> {
   readonly parentFolder: string;
   readonly groups: number;
+  /** Default 3. */
+  readonly voters?: number;
   /** The node that leads all groups, from 1 to 3, or `SPREAD`. The clients are always at node 1. */
   readonly leader: number;
-  /** Adds a fourth member, a learner, which is stopped once it has caught up. Default false. */
+  /** Adds a learner, which is stopped once it has caught up. Default false. */
   readonly stoppedLearner?: boolean;
   /** Keeps node 1 on one core. Default: the kernel may move it. */
   readonly pin?: boolean;
@@ -35,8 +37,6 @@ interface Leadership {
 }
 
 export const NODE_CHILD = new URL('node-child.js', import.meta.url);
-const NODE_IDS = [1, 2, 3] as const;
-const LEARNER_ID = 4;
 /** These limits only detect hangs, because machines may be paused and disks may stall. */
 const START_MS = 120_000;
 const ASK_MS = 60_000;
@@ -49,6 +49,8 @@ const POLL_MS = 50;
 export class Cluster {
   readonly #options: ClusterOptions;
   readonly #folder: string;
+  readonly #voterIds: readonly number[];
+  readonly #learnerId: number;
   readonly #children: readonly Child[];
   #learner: Child | undefined;
   #port = 0;
@@ -56,9 +58,11 @@ export class Cluster {
   private constructor(options: ClusterOptions) {
     this.#options = options;
     this.#folder = makeFolder(options.parentFolder);
-    const { nodeChild = NODE_CHILD, pin = false } = options;
+    const { nodeChild = NODE_CHILD, pin = false, voters = 3 } = options;
+    this.#voterIds = Array.from({ length: voters }, (_, at) => at + 1);
+    this.#learnerId = voters + 1;
     const through = (id: number): readonly string[] => (pin && id === 1 ? onOneCore() : []);
-    this.#children = NODE_IDS.map((id) => launch(options, nodeChild, `node ${id}`, through(id)));
+    this.#children = this.#voterIds.map((id) => launch(options, nodeChild, `node ${id}`, through(id)));
   }
 
   static async start(options: ClusterOptions): Promise<Cluster> {
@@ -131,13 +135,13 @@ export class Cluster {
 
   async #start(): Promise<void> {
     const { groups, leader, stoppedLearner = false } = this.#options;
-    const ids = stoppedLearner ? [...NODE_IDS, LEARNER_ID] : NODE_IDS;
+    const ids = stoppedLearner ? [...this.#voterIds, this.#learnerId] : this.#voterIds;
     const ports = await freePorts(2 * ids.length);
     const nodes = ids.map((nodeId, at): NodeAddress => {
-      const role = nodeId === LEARNER_ID ? 'learner' : 'voter';
+      const role = nodeId === this.#learnerId ? 'learner' : 'voter';
       return { nodeId, address: `127.0.0.1:${ports[at]}`, role };
     });
-    if (stoppedLearner) this.#learner = new Child(NODE_CHILD, `node ${LEARNER_ID}`);
+    if (stoppedLearner) this.#learner = new Child(NODE_CHILD, `node ${this.#learnerId}`);
     this.#port = ports[ids.length]!;
     const starts = ids.map((nodeId, at) => {
       const dataDir = join(this.#folder, String(nodeId));
@@ -159,7 +163,7 @@ export class Cluster {
     if (this.#learner === undefined) return;
     const { leader } = this.#options;
     const leads = async (): Promise<boolean> =>
-      (await this.#leadership(LEARNER_ID)).leaders.every((each) => each === leader);
+      (await this.#leadership(this.#learnerId)).leaders.every((each) => each === leader);
     const begunMs = performance.now();
     while (!(await leads())) {
       if (performance.now() - begunMs > LEAD_MS) throw new Error('the learner does not follow');
@@ -192,7 +196,7 @@ export class Cluster {
    */
   async #strays(): Promise<number[]> {
     const { leader } = this.#options;
-    const asked = leader === SPREAD ? NODE_IDS : [leader, 1];
+    const asked = leader === SPREAD ? this.#voterIds : [leader, 1];
     const views = await Promise.all(asked.map((nodeId) => this.#leadership(nodeId)));
     const strays = views.flatMap(({ leaders }) =>
       leaders.filter((each, at) => each !== leaderOf(leader, at)),
@@ -201,7 +205,7 @@ export class Cluster {
   }
 
   async #changes(): Promise<number> {
-    const views = await Promise.all(NODE_IDS.map((nodeId) => this.#leadership(nodeId)));
+    const views = await Promise.all(this.#voterIds.map((nodeId) => this.#leadership(nodeId)));
     return views.reduce((sum, { changes }) => sum + changes, 0);
   }
 
@@ -210,6 +214,8 @@ export class Cluster {
   }
 
   #child(nodeId: number): Child {
-    return nodeId === LEARNER_ID && this.#learner !== undefined ? this.#learner : this.#children[nodeId - 1]!;
+    return nodeId === this.#learnerId && this.#learner !== undefined
+      ? this.#learner
+      : this.#children[nodeId - 1]!;
   }
 }

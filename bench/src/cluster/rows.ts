@@ -1,29 +1,34 @@
 /**
- * Rows of `bench cluster`: clients in the process of a node, in closed loops. Each configuration (the number of groups,
- * and which node leads) has a fresh cluster in each round. The baselines are measured before and after.
+ * Rows of `bench cluster`: clients in the process of a node, in closed loops. Each configuration has a fresh cluster in
+ * each round. compare.ts measures the rows in turns. This file measures them alone, with the baselines before and after.
  */
 
-import { Cluster } from './cluster.ts';
+import { Cluster, NODE_CHILD, type ClusterOptions } from './cluster.ts';
 import { placementsOf } from './placement.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
 import { LARGE_BYTES, type BaselineMeter } from '../harness/baselines.ts';
+import type { Build } from '../harness/builds.ts';
 import type { Figures } from '../harness/comparisons.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
+import { orStop } from '../harness/turns.ts';
+import type { ClusterLoad } from './serve-discard.ts';
 import { warmRow } from './warm-up.ts';
 
-export interface ClusterRow {
+/** What all rows of one cluster have in common. */
+export type Configuration = Required<Pick<ClusterOptions, 'groups' | 'leader' | 'voters'>> & {
+  readonly hasExecuteBatch: boolean;
+};
+
+export interface ClusterRow
+  extends Configuration, Pick<ClusterLoad, 'clients' | 'valueBytes' | 'batch' | 'carries'> {
   readonly id: string;
-  readonly groups: number;
-  readonly clients: number;
-  readonly valueBytes: number;
-  readonly batch: number;
-  /** See `ClusterOptions`. */
-  readonly leader: number;
 }
 
+const BATCH_CHILD = new URL('batch-child.js', import.meta.url);
 export const SMALL_BYTES = 100;
+const MIB = 2 ** 20;
 const BATCH_VALUE_BYTES = 2 * 1024;
 /** Values of one `batchPropose`. */
 const BATCH = 10;
@@ -34,29 +39,73 @@ export const SETTLE_MS = 100;
  * for up to twenty seconds. In the first seconds, 100 clients reach only half of the later rate of a group. A single
  * client makes too few calls to get there at all.
  */
-export const WARM_CLIENTS = 100;
+const WARM_CLIENTS = 100;
 export const WARM_TIMES = 10;
 
-const rowsOf = (groups: number, leader: number, suffix: string): ClusterRow[] => {
-  const row = (clients: number, kind: string, valueBytes: number, batch: number): ClusterRow => ({
-    id: `cluster/g${groups}/c${clients}${kind}${suffix}`,
-    groups,
+/** The rows with small values and these numbers of clients. `suffix` ends their names. */
+const smallRows = (configuration: Configuration, counts: readonly number[], suffix: string): ClusterRow[] =>
+  counts.map((clients) => ({
+    ...configuration,
+    id: `cluster/g${configuration.groups}/c${clients}${suffix}`,
     clients,
-    valueBytes,
-    batch,
-    leader,
-  });
-  const small = [1, 10, 100, 1000].map((clients) => row(clients, '', SMALL_BYTES, 1));
-  if (groups > 1) return small;
-  return [...small, row(100, '/100KB', LARGE_BYTES, 1), row(100, '/batch2KB', BATCH_VALUE_BYTES, BATCH)];
+    valueBytes: SMALL_BYTES,
+    batch: 1,
+  }));
+
+const rowsOf = (configuration: Configuration, suffix: string): ClusterRow[] => {
+  const rows = (counts: readonly number[], kind: string, load: Partial<ClusterRow>): ClusterRow[] =>
+    smallRows(configuration, counts, `${kind}${suffix}`).map((row) => ({ ...row, ...load }));
+  const small = rows([1, 10, 100, 1000], '', {});
+  if (configuration.groups > 1) return small;
+  return [
+    ...small,
+    ...rows([1, 100], '/SMCtx', { carries: 'SMCtx' }),
+    ...rows([1, 100], '/requestId', { carries: 'requestId' }),
+    ...rows([100], '/100KB', { valueBytes: LARGE_BYTES }),
+    ...rows([100], '/batch2KB', { valueBytes: BATCH_VALUE_BYTES, batch: BATCH }),
+    // The values of 100 clients would exceed `pendingBytesMax`.
+    ...rows([1, 10], '/1MiB', { valueBytes: MIB }),
+  ];
+};
+
+const USUAL: Configuration = { groups: 1, leader: 1, voters: 3, hasExecuteBatch: false };
+
+const blocksOf = (groups: number): ClusterRow[][] => {
+  const placed = placementsOf(groups).map(({ leader, suffix }) =>
+    rowsOf({ ...USUAL, groups, leader }, suffix),
+  );
+  if (groups > 1) return placed;
+  return [
+    ...placed,
+    smallRows({ ...USUAL, hasExecuteBatch: true }, [1, 100], '/executeBatch'),
+    smallRows({ ...USUAL, voters: 5 }, [1, 100], '/5nodes'),
+  ];
 };
 
 /** The configurations, each with its rows. */
 export const clusterBlocks = (plan: Plan): ClusterRow[][] =>
   plan.groups
-    .flatMap((groups) => placementsOf(groups).map(({ leader, suffix }) => rowsOf(groups, leader, suffix)))
+    .flatMap(blocksOf)
     .map((rows) => rows.filter(({ id }) => plan.wants(id)))
     .filter((rows) => rows.length > 0);
+
+/** Starts a cluster, and warms it up. */
+export const startWarm = async (
+  plan: Plan,
+  build: Omit<Build, 'name'>,
+  { groups, leader, voters, hasExecuteBatch }: Configuration,
+): Promise<Cluster> => {
+  const { folder: parentFolder, pin } = plan;
+  const nodeChild = hasExecuteBatch ? BATCH_CHILD : NODE_CHILD;
+  const cluster = await Cluster.start({ ...build, parentFolder, pin, groups, leader, voters, nodeChild });
+  const load = { clients: WARM_CLIENTS, groups, valueBytes: SMALL_BYTES, batch: 1 };
+  await orStop(cluster, cluster.load({ ...load, warmMs: 0, measureMs: WARM_TIMES * plan.warmMs }));
+  return cluster;
+};
+
+/** How a row warms up. With the largest values, the usual count of calls would write tens of gigabytes on each node. */
+export const warmingOf = (plan: Plan, { valueBytes }: ClusterRow): Plan =>
+  valueBytes > LARGE_BYTES ? { ...plan, rowWarmCalls: 0 } : plan;
 
 export const sampleOf = (
   { id, batch, valueBytes }: Pick<ClusterRow, 'id' | 'batch' | 'valueBytes'>,
@@ -91,7 +140,7 @@ export const runClusterBlock = async (
   meter: BaselineMeter,
   samples: Samples,
 ): Promise<void> => {
-  const withLarge = rows.some(({ valueBytes }) => valueBytes === LARGE_BYTES);
+  const withLarge = rows.some(({ valueBytes }) => valueBytes >= LARGE_BYTES);
   const { floors, found } = await meter.around(plan.baselineMs, withLarge, () =>
     persistently(plan.say, () => loadAll(plan, round, rows)),
   );
@@ -105,17 +154,9 @@ interface Found {
   readonly note: string;
 }
 
-export const warmUp = async (plan: Plan, cluster: Cluster, groups: number): Promise<void> => {
-  const load = { clients: WARM_CLIENTS, groups, valueBytes: SMALL_BYTES, batch: 1 };
-  await cluster.load({ ...load, warmMs: 0, measureMs: WARM_TIMES * plan.warmMs });
-};
-
 const loadAll = async (plan: Plan, round: number, rows: readonly ClusterRow[]): Promise<Found[]> => {
-  const { groups, leader } = rows[0]!;
-  const { folder: parentFolder, cpuProfiles, pin } = plan;
-  const cluster = await Cluster.start({ parentFolder, cpuProfiles, pin, groups, leader });
+  const cluster = await startWarm(plan, { cpuProfiles: plan.cpuProfiles }, rows[0]!);
   try {
-    await warmUp(plan, cluster, groups);
     const found: Found[] = [];
     for (const row of rows) {
       plan.say(`${row.id} (round ${round + 1} of ${plan.rounds})`);
@@ -127,15 +168,11 @@ const loadAll = async (plan: Plan, round: number, rows: readonly ClusterRow[]): 
   }
 };
 
-const steadyLoad = async (
-  plan: Plan,
-  cluster: Cluster,
-  { groups, clients, valueBytes, batch }: ClusterRow,
-): Promise<Omit<Found, 'row'>> => {
-  const options = { groups, clients, valueBytes, batch, warmMs: SETTLE_MS, measureMs: plan.measureMs };
-  await warmRow(plan, clients, async (measureMs) => {
+const steadyLoad = async (plan: Plan, cluster: Cluster, row: ClusterRow): Promise<Omit<Found, 'row'>> => {
+  const options = { ...row, warmMs: SETTLE_MS, measureMs: plan.measureMs };
+  await warmRow(warmingOf(plan, row), row.clients, async (measureMs) => {
     const { calls } = await cluster.load({ ...options, warmMs: 0, measureMs });
-    return { rate: (1_000 * calls * batch) / measureMs };
+    return { rate: (1_000 * calls * row.batch) / measureMs };
   });
   const { value: load, note } = await undisturbed(plan.say, () =>
     cluster.steadily(() => cluster.load(options)),

@@ -1,6 +1,5 @@
 /** `bench cluster`: measures all configurations, round after round. */
 
-import { runBareRows } from './bare-rows.ts';
 import { Cluster } from './cluster.ts';
 import { clusterBlocks, runClusterBlock } from './rows.ts';
 import { BaselineMeter } from '../harness/baselines.ts';
@@ -16,7 +15,6 @@ export const runCluster = async (plan: Plan, samples: Samples): Promise<Record<s
     const blocks = plan.isInTurns('cluster') ? [] : clusterBlocks(plan);
     for (let round = 0; round < plan.rounds; round++) {
       for (const rows of blocks) await runClusterBlock(plan, round, rows, meter, samples);
-      await runBareRows(plan, round, meter, samples);
       if (plan.wants(LEARNER_STOPPED)) await runLearnerRow(plan, round, samples);
     }
     if (plan.wantsMemory) await runMemoryRow(plan, meter, samples);

@@ -74,7 +74,7 @@ export interface Plan {
   readonly peers: Peers;
   /** Other versions of Node, under which Gaios runs too. */
   readonly nodes: readonly OtherNode[];
-  /** Leaves out the peers. */
+  /** Leaves out the peers, and the floor of `cluster`. */
   readonly alone: boolean;
   /** Whether the rows of `cluster` and of `kv` are measured in turns, and not beside the baselines of the machine. */
   readonly isInTurns: (suite: 'cluster' | 'kv') => boolean;
@@ -107,7 +107,7 @@ export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   --against VERSION  measure in turns with a commit or a built checkout
   --node FOLDER   also run Gaios under FOLDER/bin/node;
                   may be repeated
-  --alone         leave out the peers
+  --alone         leave out the peers, and the floor of cluster
   --dir FOLDER    a folder on the disk to measure; default: that for temporary files
 Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
   --postgres PROGRAM  shop, zones and bank; initdb and pg_basebackup are beside it
@@ -124,7 +124,7 @@ pnpm bench wide [--only ROW] [--seed TEXT] [--rounds 3] [--cpu] [--quick] [--jso
   Each feature through each interface, at two sizes, with the worst ratio first. --cpu judges by CPU time, for a busy computer.
   Peers: --redis PROGRAM, --bullmq FOLDER, --sqlite3 PROGRAM.
 pnpm bench meter [--only ROW] [--against VERSION] [--alone] [--turns 120] [--quick] [--cpu-prof FOLDER] [--dir FOLDER]
-  The CPU time and the allocated bytes of one call, beside the last release. --only and --against may be repeated.
+  The CPU time and the allocated bytes of one call, beside the last release and the floor. --only and --against may be repeated.
 pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
   The pauses of a large service. The scale 1 is 3 million objects, or 10 million rows.
 pnpm bench overload [--quick] [--only ROW] [--work 0.5] [--burst 20] [--calm 10] [--dir FOLDER]
@@ -243,8 +243,7 @@ export const parsePlan = (args: readonly string[], variables: NodeJS.ProcessEnv 
   const isInTurns = (suite: 'cluster' | 'kv'): boolean =>
     against !== undefined ||
     nodes.length > 0 ||
-    (suite === 'cluster' && isHeadline) ||
-    (suite === 'kv' ? peers.redisraft !== undefined : peers.phxpaxos !== undefined || alone);
+    (suite === 'kv' ? peers.redisraft !== undefined : isHeadline || !alone);
   const wants = (row: string): boolean => {
     if (only.length > 0) return only.some((part) => isMeant(row, part));
     if (!named) return published.includes(row) || bounds.includes(row);

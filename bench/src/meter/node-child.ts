@@ -6,7 +6,7 @@ import { transfersOf, type Transfer } from '../bank/accounts.ts';
 import { MemoryBank } from '../bank/memory-bank.ts';
 import { SqliteBank } from '../bank/sqlite-bank.ts';
 import { serveChild } from '../harness/serve-child.ts';
-import { ACCOUNTS, makeCalls, type Turn } from './calls.ts';
+import { ACCOUNTS, makeCalls, VALUE, type Turn } from './calls.ts';
 import { Counter, KeyedBank } from './machines.ts';
 
 export interface Start {
@@ -37,7 +37,6 @@ const machinesIn = {
 } satisfies Record<string, (folder: string) => Partial<NodeOptions>>;
 
 const ANY_KEY = { key: 'any', groups: 1 };
-const VALUE = new Uint8Array(100);
 const draw = transfersOf('even', ACCOUNTS);
 
 let node: Node;

@@ -1,6 +1,8 @@
 /** The rows of the meter, and the processes that they run on. */
 
 import { startGaiosServers } from '../clients/gaios-servers.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { Floor, FLOOR } from '../floor/floor.ts';
 import { launch, type Build } from '../harness/builds.ts';
 import type { Child } from '../harness/child.ts';
 import { freePorts, makeFolder } from '../harness/work-dir.ts';
@@ -14,9 +16,10 @@ import type { NodeWork, Start } from './node-child.ts';
 import type { Limit } from './verdict.ts';
 
 export interface Processes {
-  /** The process that answers the request `turn`. */
-  readonly callers: Child;
-  readonly servers?: Servers;
+  readonly pids: readonly number[];
+  /** Asks the process that has the callers. */
+  ask(name: 'turn', argument: unknown, timeoutMs: number): Promise<unknown>;
+  stop(): Promise<void>;
 }
 
 /** Starts the processes of one side. */
@@ -28,8 +31,8 @@ export interface Row extends Turn {
   readonly work: NodeWork | ClusterWork;
   /** For a row whose turns have so few calls that V8 is still compiling after the usual warm-up. */
   readonly warmTurns?: number;
-  /** Other processes of this checkout, whose time for the same calls limits that of the row. */
-  readonly beside?: { readonly name: string; readonly start: Starter; readonly limit: Limit };
+  /** Other processes of this checkout, which make the same calls. With a `limit`, their time limits that of the row. */
+  readonly beside?: { readonly name: string; readonly start: Starter; readonly limit?: Limit };
 }
 
 /** This limit only detects hangs. */
@@ -37,19 +40,28 @@ export const ASK_MS = 300_000;
 const USERS = 500;
 const NO_SYNCS = { synchronous: 'off' };
 
+const processesOf = (callers: Child, servers?: Servers): Processes => ({
+  pids: [callers.pid, ...(servers?.ownPids ?? [])],
+  ask: (...request) => callers.ask(...request),
+  stop: async () => {
+    await callers.stop();
+    await servers?.stop();
+  },
+});
+
 const oneNode =
   (machines: Start['machines']): Starter =>
   async (build, parentFolder) => {
     const callers = launch(build, new URL('node-child.js', import.meta.url), 'node');
     const [port] = await freePorts(1);
     await callers.ask('start', { machines, folder: makeFolder(parentFolder), port }, ASK_MS);
-    return { callers };
+    return processesOf(callers);
   };
 
 const withCallers = async (build: Build, servers: Servers, name: string, of: unknown): Promise<Processes> => {
   const callers = launch(build, new URL('caller-child.js', import.meta.url), 'callers');
   await callers.ask(name, of, ASK_MS);
-  return { callers, servers };
+  return processesOf(callers, servers);
 };
 
 const bankOnThree =
@@ -70,6 +82,21 @@ const template: Starter = async (build, parentFolder) => {
   });
 };
 
+/** `node.propose` at the leader of three nodes, beside the floor. */
+const proposalsTo = (groups: number): Pick<Row, 'start' | 'work' | 'beside'> => {
+  const nodeChild = new URL('proposer-child.js', import.meta.url);
+  const child = new URL('floor-child.js', import.meta.url);
+  return {
+    start: (build, parentFolder) => Cluster.start({ ...build, parentFolder, groups, leader: 1, nodeChild }),
+    work: 'propose',
+    beside: {
+      name: FLOOR,
+      start: (build, parentFolder) => Floor.start({ ...build, parentFolder, groups, child, syncs: false }),
+    },
+  };
+};
+
+const [oneGroup, twentyGroups] = [proposalsTo(1), proposalsTo(20)];
 const [bytes, memory, sqlite] = [oneNode('bytes'), oneNode('memory'), oneNode('sqlite')];
 const threeNodes = bankOnThree('memory');
 const keyed = oneNode('keyed');
@@ -89,6 +116,10 @@ export const ROWS: readonly Row[] = [
   { id: 'key/given/c50', start: keyed, work: 'transferWithKey', callers: 50, calls: 200, beside },
   { id: 'two/transfer/c50', start: oneNode('two'), work: 'transfer', callers: 50, calls: 600 },
   { id: 'release/transfer/c50', start: oneNode('release'), work: 'transfer', callers: 50, calls: 600 },
+  { id: 'cluster/g1/c100', ...oneGroup, callers: 100, calls: 2_000 },
+  { id: 'cluster/g1/c1000', ...oneGroup, callers: 1_000, calls: 5_000 },
+  { id: 'cluster/g1/c1', ...oneGroup, callers: 1, calls: 40 },
+  { id: 'cluster/g20/c100', ...twentyGroups, callers: 100, calls: 1_000 },
   { id: 'nodes/transfer/c50', start: threeNodes, work: 'transfer', callers: 50, calls: 250 },
   { id: 'nodes/transfer/c1', start: threeNodes, work: 'transfer', callers: 1, calls: 30, warmTurns: 240 },
   { id: 'nodes/sqlite/c50', start: bankOnThree('sqlite'), work: 'transfer', callers: 50, calls: 250 },

@@ -1,5 +1,5 @@
 /**
- * `bench meter`: the CPU time and the allocated bytes of one call, beside other versions. All processes share one core,
+ * `bench meter`: the CPU time and the allocated bytes of one call, beside other versions and the floor. All processes share one core,
  * and the sides take short turns. So whatever else the host does slows them alike, and a few per cent can be seen.
  */
 
@@ -17,7 +17,7 @@ import { lineOf, medianOf, NOISE, type Cost, type Limit, type MeterLine } from '
 
 interface Side {
   readonly name: string;
-  readonly limit: Limit;
+  readonly limit: Limit | undefined;
   /** Resolves with the cost of one call. */
   turn(row: Row): Promise<Cost>;
   stop(): Promise<void>;
@@ -41,22 +41,21 @@ const V8_FLAGS = [
   '--initial-old-space-size=1024',
 ];
 
-const startSide = async (build: Build, start: Starter, folder: string, limit = NOISE): Promise<Side> => {
+const startSide = async (build: Build, start: Starter, folder: string, limit?: Limit): Promise<Side> => {
   const probes = new Probes(folder);
-  const { callers, servers } = await start({ ...build, flags: [...V8_FLAGS, ...probes.flags] }, folder);
-  probes.connect([callers.pid, ...(servers?.ownPids ?? [])]);
+  const processes = await start({ ...build, flags: [...V8_FLAGS, ...probes.flags] }, folder);
+  probes.connect(processes.pids);
   return {
     name: build.name,
     limit,
-    turn: async ({ work, callers: count, calls }) => {
-      await callers.ask('turn', { work, callers: count, calls }, ASK_MS);
+    turn: async ({ work, callers, calls }) => {
+      await processes.ask('turn', { work, callers, calls }, ASK_MS);
       const { us, bytes } = await probes.read();
       return { us: us / calls, bytes: bytes / calls };
     },
     stop: async () => {
       await probes.close();
-      await callers.stop();
-      await servers?.stop();
+      await processes.stop();
     },
   };
 };
@@ -110,7 +109,7 @@ export const runMeter = async (args: readonly string[]): Promise<number> => {
   for (const start of new Set(rows.map((row) => row.start))) {
     const sharing = rows.filter((row) => row.start === start);
     const sides: Side[] = [];
-    for (const build of builds) sides.push(await startSide(build, start, dir));
+    for (const build of builds) sides.push(await startSide(build, start, dir, NOISE));
     const { beside } = sharing[0]!;
     if (beside !== undefined)
       sides.push(await startSide({ name: beside.name }, beside.start, dir, beside.limit));

@@ -19,3 +19,7 @@ test.each([
 ])('%d µs beside 100 are judged as %s', (us, verdict) => {
   expect(lineOf(turnsOf([us], 0), turnsOf([100], 0), NOISE).verdict).toBe(verdict);
 });
+
+test('a side without a limit has a ratio and no verdict', () => {
+  expect(lineOf(turnsOf([400], 0), turnsOf([100], 0))).toMatchObject({ ratios: { us: 4 }, verdict: '' });
+});

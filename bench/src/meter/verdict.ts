@@ -30,10 +30,12 @@ export const medianOf = (turns: readonly Cost[]): Cost => ({
   bytes: median(turns.map(({ bytes }) => bytes)),
 });
 
-export const lineOf = (own: readonly Cost[], other: readonly Cost[], limit: Limit): MeterLine => {
+/** Without a limit, the line has no verdict. */
+export const lineOf = (own: readonly Cost[], other: readonly Cost[], limit?: Limit): MeterLine => {
   const ratios = medianOf(
     own.map(({ us, bytes }, turn) => ({ us: us / other[turn]!.us, bytes: bytes / other[turn]!.bytes })),
   );
-  const verdict = verdictOf({ op: '<=', bound: limit.ratio }, ratios.us, limit.shortfall);
+  const verdict =
+    limit === undefined ? '' : verdictOf({ op: '<=', bound: limit.ratio }, ratios.us, limit.shortfall);
   return { own: medianOf(own), ratios, verdict };
 };

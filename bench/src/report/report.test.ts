@@ -191,6 +191,31 @@ describe('the command line', () => {
     expect(rows.map(parsePlan(['kv', '--against', 'd9f09a4']).wants)).toEqual([true, false]);
   });
 
+  test('cluster runs in turns, unless it has nothing to be compared with', () => {
+    const runs = [[], ['--alone'], ['--alone', '--against', 'd9f09a4']];
+    expect(runs.map((args) => parsePlan(['cluster', ...args]).isInTurns('cluster'))).toEqual([
+      true,
+      false,
+      true,
+    ]);
+  });
+
+  test('rows of cluster share a cluster only if they have the same nodes and machine', () => {
+    const kinds = ['c100', 'c100/SMCtx', 'c100/requestId', 'c10/1MiB', 'c100/executeBatch', 'c100/5nodes'];
+    expect(
+      clusterBlocks(parsePlan(kinds.flatMap((kind) => ['--only', `cluster/g1/${kind}$`]))),
+    ).toMatchObject([
+      [
+        { voters: 3, hasExecuteBatch: false },
+        { carries: 'SMCtx' },
+        { carries: 'requestId' },
+        { valueBytes: 2 ** 20 },
+      ],
+      [{ voters: 3, hasExecuteBatch: true }],
+      [{ voters: 5, hasExecuteBatch: false }],
+    ]);
+  });
+
   test('the names of rows select their suite', () => {
     const plan = parsePlan(['--only', 'cluster/g1/c1$']);
     expect(plan.suites).toEqual(['cluster']);
