@@ -46,7 +46,11 @@ export const serveDiscard = (Machine: new () => Discard): void => {
       },
     }),
     handlers: (running) => ({
-      load: (load: ClusterLoad) => runWrites(callOf(running(), load), () => executed() / load.batch, load),
+      load: (load: ClusterLoad) => {
+        // Count from here. The values of earlier loads need not divide by this batch, and fractions would be rounded.
+        const before = executed();
+        return runWrites(callOf(running(), load), () => (executed() - before) / load.batch, load);
+      },
       loopCost: ({ clients }: { clients: number }) => loopCostNs(clients, 300_000),
     }),
   });
