@@ -842,6 +842,9 @@ importers:
       '@gaios/sm-folder':
         specifier: workspace:*
         version: link:../sm-folder
+      '@gaios/sm-keyed':
+        specifier: workspace:*
+        version: link:../sm-keyed
       '@gaios/sm-sqlite':
         specifier: workspace:*
         version: link:../sm-sqlite
@@ -1034,6 +1037,22 @@ importers:
         specifier: workspace:*
         version: link:../sm-base
 
+  packages/sm-keyed:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+    devDependencies:
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
   packages/sm-sqlite:
     dependencies:
       '@gaios/codec':
@@ -1100,6 +1119,9 @@ importers:
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
+      '@gaios/sm-keyed':
+        specifier: workspace:*
+        version: link:../sm-keyed
       '@gaios/threads':
         specifier: workspace:*
         version: link:../threads

@@ -21,6 +21,10 @@ export const API_PAGES = [
           ...words(
             'StateMachine ExecuteContext QueryContext StateContext CheckpointFiles OPEN_GROUP CLOSE_GROUP CHECK_VALUE',
           ),
+          { name: 'KeyedStateMachine', members: words('initial apply answer alarmAt') },
+          ...words(
+            'ApplyContext AnswerContext KeyedHandle KeyedHandleOptions AlarmFunction AlarmContext AlarmOptions Tagged KeyedTypes KEYED KeyedValue KeyedQuery checkUnchanged decodeArgument',
+          ),
           { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
           {
             name: 'FolderStateMachine',
@@ -36,12 +40,14 @@ export const API_PAGES = [
       },
       {
         heading: 'Proposing and reading',
-        nodeMembers: words('stateMachine propose batchPropose outcome read flush addStateMachine'),
+        nodeMembers: words(
+          'keyed listKeys stateMachine propose batchPropose outcome read flush addStateMachine',
+        ),
       },
       {
         heading: 'The master',
         nodeMembers: words(
-          'isMaster whileMaster getMaster getMasterWithVersion transferMaster dropMaster setMasterLease holdsLease',
+          'isMaster whileMaster onAlarm getMaster getMasterWithVersion transferMaster dropMaster setMasterLease holdsLease',
         ),
         from: 'gaios',
         names: ['MasterTaskContext'],
@@ -231,6 +237,11 @@ ${NOTE}`,
         names: words('TestMachines TestMachinesOptions PendingEffect'),
       },
       {
+        heading: 'A `KeyedStateMachine` without a cluster',
+        from: 'gaios/testkit',
+        names: words('TestKeys TestKeysOptions'),
+      },
+      {
         heading: 'Importing SQL files',
         from: 'gaios/testkit/sql',
         names: words('sqlFiles createTransformer'),
@@ -246,7 +257,7 @@ ${NOTE}`,
               words(`seed stateMachine workload machines from clients performers invariant check globalInvariant globalCheck
               mayFail reset nodes groups simulatedMs operationsPerSecond faults mix majority atLeast shrink print`),
           },
-          ...words('Workload AllGroups ClientContext GlobalState runScenario'),
+          ...words('Workload KeyedProposal AllGroups ClientContext GlobalState runScenario'),
         ],
       },
       {

@@ -340,7 +340,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'sim/faults': ['ports', 'sim/checkers', 'sim/machine', 'sim/cluster'],
     'sim/majority': ['ports', 'sim/checkers', 'sim/cluster', 'sim/faults'],
     'sim/sharded': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine', 'sim/cluster'],
-    unit: ['ports', 'sim/typed'],
+    unit: ['util', 'ports', 'sim/typed'],
     'sim/typed': ['ports', 'conformance', 'sim/checkers', 'sim/machine', 'sim/cluster'],
     sim: [
       'util',

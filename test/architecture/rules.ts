@@ -79,6 +79,13 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/storage-sqlite',
   ),
   'packages/sm-folder': impure('@gaios/sm-folder', '@gaios/sm-base', '@gaios/checkpoint'),
+  'packages/sm-keyed': impure(
+    '@gaios/sm-keyed',
+    '@gaios/sm-base',
+    '@gaios/codec',
+    '@gaios/machine',
+    '@gaios/machine/caller',
+  ),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
   'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
   'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/overload', '@gaios/transport-ws'),
@@ -113,6 +120,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/autopilot',
     '@gaios/threads',
     '@gaios/sm-folder',
+    '@gaios/sm-keyed',
     '@gaios/services',
     '@gaios/operations',
     '@gaios/backups',
@@ -135,6 +143,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/testkit': impure(
     '@gaios/testkit',
     '@gaios/engine',
+    '@gaios/sm-keyed',
     '@gaios/threads',
     '@gaios/services',
     ...BELOW_RUNTIME,
@@ -504,7 +513,7 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
 
 /** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
 const RUNTIME =
-  /^packages\/(engine|autopilot|threads|sm-folder|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
+  /^packages\/(engine|autopilot|threads|sm-folder|sm-keyed|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>

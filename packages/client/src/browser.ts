@@ -12,6 +12,8 @@ export type {
   HandleOptions,
   AllGroupsHandle,
   GroupResult,
+  KeyedHandle,
+  KeyedHandleOptions,
   KeylessMachine,
   LiveOptions,
   MachineCallOptions,

@@ -1,6 +1,12 @@
 /** The client as users see it: handles over a remote service. */
 
-import { Handles } from '@gaios/machine/caller';
+import {
+  Handles,
+  keyedHandle,
+  listKeys,
+  type KeyedHandle,
+  type KeyedHandleOptions,
+} from '@gaios/machine/caller';
 import type { AnyMachine, CleanUp, Handle, HandleOptions, HandleOptionsOf } from '@gaios/machine/caller';
 import type {
   MachineClass,
@@ -17,7 +23,7 @@ import type {
   KeylessMachine,
   KeylessOptionsOf,
 } from '@gaios/machine/caller';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, type KeyedSmId, type KeyedTypes } from '@gaios/sm-base';
 import type { TypedSmId } from '@gaios/sm-base/internal';
 import { checkOptions, urlsOf } from './options.ts';
 import { RemoteService } from './remote-service.ts';
@@ -84,6 +90,21 @@ export interface Client {
     smId: TypedSmId<R, never, Q, A>,
     options?: StateMachineHandleOptions,
   ): StateMachineHandle<R, Q, A>;
+  /**
+   * Returns a handle for one key of a `KeyedStateMachine`: `client.keyed<Fleet>(1, 'acme')`. Handles are cheap, so make
+   * one wherever you need it. The nodes must list the `smId` in `clients.expose`.
+   * @throws GaiosError INVALID_ARGUMENT
+   */
+  keyed<M extends KeyedTypes = KeyedTypes>(
+    smId: KeyedSmId<M>,
+    key: string,
+    options?: KeyedHandleOptions,
+  ): KeyedHandle<M>;
+  /**
+   * Yields each key of a `KeyedStateMachine` once, in no fixed order, also while keys move. A key that is added or deleted
+   * meanwhile may be listed or not. The iterator rejects as that of `scanSlots` does.
+   */
+  listKeys(smId: number, options?: ScanOptions): AsyncIterableIterator<string>;
   /**
    * Runs `query` once for each slot of a `StateMachine` with `exportSlot`, and yields the results in no fixed order. It asks
    * each group once where it can, and follows slots that move. Each result is linearizable, but the scan is no snapshot. The
@@ -157,15 +178,18 @@ export const connectOn = async (
   });
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= handles.close(closed, DRAIN_MS).then(disconnect));
-  return {
+  const client: Client = {
     timing: { clock, random, maxClockSkewMs, maxClockDriftPpm },
     machine: (machine: number | MachineClass, where?: object) => handles.handle(machine, where) as never,
     allGroups: (machine: number | MachineClass, given?: object) => handles.allGroups(machine, given) as never,
     stateMachine: (smId: number, where?: object) => handles.handle(smId, where, 'bytes') as never,
+    keyed: (smId, key, given) => keyedHandle(client, smId, key, given),
+    listKeys: (smId, given) => listKeys(client, smId, given),
     scanSlots: (smId: number, query: unknown, given?: object) =>
       handles.scanSlots(smId, query, given) as never,
     onClose: (cleanUp) => handles.onClose(cleanUp),
     close,
     [dispose]: close,
   };
+  return client;
 };

@@ -3,8 +3,8 @@
 import { useMemo, useSyncExternalStore } from 'react';
 import { CallError, LIVE } from '@gaios/machine/caller';
 import type { AnyMachine, Handle, LiveView, LiveViewOf, ViewsOf } from '@gaios/machine/caller';
-import type { StateMachineHandle } from '@gaios/machine/caller';
-import { GaiosError } from '@gaios/sm-base';
+import type { KeyedHandle, StateMachineHandle } from '@gaios/machine/caller';
+import { GaiosError, type KeyedTypes, type ResultOf } from '@gaios/sm-base';
 import { CONNECTING, stateOf, subscribe, type LiveState } from './live-store.ts';
 
 export type { LiveState } from './live-store.ts';
@@ -29,6 +29,12 @@ export function useLive<Q, A>(
   view: 'read',
   ...query: undefined extends Q ? [query?: NoInfer<Q>] : [query: NoInfer<Q>]
 ): LiveState<A>;
+/** Does the same for one key of a `KeyedStateMachine`. */
+export function useLive<M extends KeyedTypes, Type extends M['~keyed']['query']['type']>(
+  handle: KeyedHandle<M> | undefined,
+  view: 'read',
+  query: M['~keyed']['query'] & { readonly type: Type },
+): LiveState<ResultOf<M['~keyed']['results'], Type>>;
 export function useLive(handle: unknown, view: string, ...argument: unknown[]): LiveState<unknown> {
   const found = viewOf(handle, view, argument[0]);
   const [owner, id] = found instanceof CallError ? [found.code, found.message] : [found?.machine, found?.id];

@@ -1,5 +1,5 @@
 /** `@gaios/codec`: JavaScript values as CBOR (RFC 8949) and back. README.md describes the format. */
-export { decodeState, decodeValue } from './decoding/decode.ts';
+export { decodeArgument, decodeState, decodeValue } from './decoding/decode.ts';
 export { PieceDecoder, type Reading } from './decoding/decode-pieces.ts';
 export { encodePooled, encodeState, encodeValue } from './encode.ts';
 export { encodeInPieces, measureState, type MeasuredState } from './encode-pieces.ts';

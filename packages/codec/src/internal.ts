@@ -1,5 +1,5 @@
 /** `@gaios/codec/internal`: for the other packages of Gaios. It may change in any release. */
-export { decodeArgument, decodeLoggedState } from './decoding/decode.ts';
+export { decodeLoggedState } from './decoding/decode.ts';
 export { encodeOwn } from './encode.ts';
 export { Encoded } from './encoded.ts';
 export { KeyBudget } from './decoding/key-budget.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { decodeState, decodeValue, encodeValue } from '../src/index.ts';
-import { decodeArgument, KeyBudget } from '../src/internal.ts';
+import { decodeArgument, decodeState, decodeValue, encodeValue } from '../src/index.ts';
+import { KeyBudget } from '../src/internal.ts';
 import { hashOf } from '../src/decoding/key-budget.ts';
 
 const times = <T>(length: number, make: (n: number) => T): T[] =>

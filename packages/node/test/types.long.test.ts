@@ -25,6 +25,7 @@ test('types are inferred exactly, and mistakes do not compile', () => {
     path('types/fixture.ts'),
     path('types/strict.ts'),
     path('types/bytes.ts'),
+    path('types/keyed.ts'),
     path('types/keys.ts'),
     path('types/live.ts'),
     path('types/rows.ts'),

@@ -1,5 +1,6 @@
 /** The id of a state machine with the types of its class, which `propose`, `read` and `SMCtx` then check. Types only. */
 
+import type { KeyedSmId, KeyedTypes } from './built-in/keyed.ts';
 import type { TypedSmId } from './sm-ctx.ts';
 import type { ExecuteContext, ExecutedBefore, StateMachine } from './state-machine.ts';
 
@@ -16,4 +17,5 @@ export type SmId<M extends StateMachine> = TypedSmId<
   Parameters<M['execute']> extends [unknown, ExecuteContext<infer C>] ? C : unknown,
   Parameters<NonNullable<M['query']>> extends [infer Q, ...unknown[]] ? Q : unknown,
   Awaited<ReturnType<NonNullable<M['query']>>>
->;
+> &
+  (M extends KeyedTypes ? KeyedSmId<M> : unknown);

@@ -20,5 +20,6 @@ export {
 export { SeededRandom } from './ports/seeded-random.ts';
 export { stateMachineConformance, type StateMachineFixture } from './conformance/state-machine.ts';
 export { storageConformance, type StorageFixture, type TestFramework } from './conformance/storage.ts';
+export { TestKeys, type TestKeysOptions } from './unit/test-keys.ts';
 export { transportConformance, type TransportFixture } from './conformance/transport.ts';
 export { ClockView, VirtualClock, type VirtualClockOptions } from './ports/virtual-clock.ts';

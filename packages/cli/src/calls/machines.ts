@@ -18,7 +18,7 @@ export interface FoundMachine {
   readonly groups: number | undefined;
   readonly offersWatch: () => Promise<boolean>;
   /** What a client needs in order to make a handle. */
-  readonly identity: { readonly smId: number; readonly hasSlots: boolean };
+  readonly identity: { readonly smId: number; readonly hasSlots: boolean; readonly isKeyed: boolean };
   /** Path and query for one of its members. @throws CliError usage if the group is not named as the machine needs it */
   readonly requestFor: (name: string, groupIdx?: number) => Required<Pick<PortRequest, 'path' | 'query'>>;
 }
@@ -29,6 +29,7 @@ interface Description {
   readonly groups?: number;
   readonly smId: number;
   readonly hasSlots?: true;
+  readonly isKeyed?: true;
 }
 
 /** `wanted` is an `smName` or an `smId`. People also type the name of the class, which only the list of all knows. */
@@ -65,7 +66,7 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
   const offersWatch = async (): Promise<boolean> =>
     members.every(({ kind }) => kind !== 'feed') ||
     oneOf(await allMachines(ports), machine, groupIdx).offersWatch;
-  const identity = { smId: asked.smId, hasSlots: asked.hasSlots === true };
+  const identity = { smId: asked.smId, hasSlots: asked.hasSlots === true, isKeyed: asked.isKeyed === true };
   const requestFor: FoundMachine['requestFor'] = (name, group = groupIdx) => {
     const member = members.find((each) => each.name === name);
     // The node looks for the answer of a command that a release has renamed.

@@ -50,8 +50,13 @@ export const registerWatch: Register = (parent, io) => {
         if (name === ALL_EVENTS.name && argument !== undefined) throw usage('watch takes no argument');
         // It refuses a group that is not named as the machine needs it.
         requestFor(name);
-        const watched = { name, argument: parseArgument(argument ?? ''), isView: member?.kind === 'view' };
-        const { smId, hasSlots } = identity;
+        const { smId, hasSlots, isKeyed } = identity;
+        const query = parseArgument(argument ?? '');
+        const watched = {
+          name,
+          argument: isKeyed ? { key: flags.key, query } : query,
+          isView: member?.kind === 'view',
+        };
         await withClient(
           (client, where) =>
             (hasSlots

@@ -5,6 +5,7 @@
 
 import {
   CHECK_VALUE,
+  KEYED,
   CONTENTS,
   printable,
   RESERVED_SM_ID,
@@ -121,6 +122,8 @@ export interface Traits {
   readonly migrations: number;
   /** Whether it is a `SqliteStateMachine`. On a thread, the hash of its rows takes the place of `stateHash`. */
   readonly hasRows: boolean;
+  /** Whether it has `KEYED`. */
+  readonly isKeyed: boolean;
 }
 
 /** The key under which a machine on a thread has the traits of the user's class. */
@@ -136,8 +139,12 @@ export const traitsOf = (machine: StateMachine): Traits => {
     hashSource: String(Reflect.get(machine, 'stateHash') ?? ''),
     migrations: Array.isArray(migrations) ? migrations.length : 0,
     hasRows: CONTENTS in machine,
+    isKeyed: isKeyedMachine(machine),
   };
 };
+
+export const isKeyedMachine = (machine: StateMachine): boolean =>
+  machine[KEYED] === true || (TRAITS in machine && (machine[TRAITS] as Traits).isKeyed);
 
 /** The name of the user's class, as printable text. It is empty for an anonymous class, and for an object without a class. */
 export const classNameOf = (machine: StateMachine): string => {

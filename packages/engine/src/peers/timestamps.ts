@@ -106,6 +106,11 @@ export class Timestamps {
     return liveness.clusterClock.estimate(configuration, own, log.nowMs)?.timeMs ?? own.wallMs;
   }
 
+  /** The time for a query or a master: the voters' time, but never before that of the log. */
+  agreedNowMs(): number {
+    return Math.max(this.#parts.log.nowMs, Math.floor(this.presentMs()));
+  }
+
   executed(nowMs: number): void {
     this.#executedAtMs = nowMs;
   }

@@ -1,8 +1,7 @@
 /** Keeps the first answer to each idempotency key of a subject, so that a repeat runs nothing (docs/clients.md). */
 
 import { createHash } from 'node:crypto';
-import { decodeValue, encodeValue } from '@gaios/codec';
-import { decodeArgument } from '@gaios/codec/internal';
+import { decodeValue, encodeValue, decodeArgument } from '@gaios/codec';
 import type { ErrorCode } from '@gaios/sm-base';
 import type { Caller } from '../protocol/callers.ts';
 import type { Idempotency } from '../protocol/entry-kinds.ts';

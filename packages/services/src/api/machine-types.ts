@@ -76,6 +76,10 @@ export interface MasterTaskContext {
   readonly signal: AbortSignal;
   /** The version of the master, for fencing and for `ifMasterVersion`. */
   readonly version: number;
+  /** Returns the agreed time now, in ms since 1970, as a query would get it. It is virtual in tests. */
+  readonly nowMs: () => number;
+  /** Waits for so many ms, which are virtual in tests. It resolves at once when `signal` aborts. */
+  readonly sleep: (ms: number) => Promise<void>;
 }
 
 export type MasterTask = (context: MasterTaskContext) => unknown;

@@ -41,7 +41,7 @@ export class ClientPort {
     this.#options = options;
     this.#version = version;
     const log = new SparseLog({ clock, telemetry: runtime.telemetry });
-    const hooks = new Hooks(options, clock, log);
+    const hooks = new Hooks(options, clock, log, runtime.services.keyedIds);
     this.#parts = {
       clock,
       hooks,

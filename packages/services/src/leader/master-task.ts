@@ -1,11 +1,36 @@
 /** Runs a task of `node.whileMaster` in one group: once for each mastership, and never twice at the same time. */
 
 import type { ServedGroup, NodeContext } from '@gaios/engine/internal';
+import { invalid } from '@gaios/machine/internal';
+import type { Clock } from '@gaios/sm-base';
 import type { MasterTask } from '../api/machine-types.ts';
 import { Mastership } from './mastership.ts';
 
 /** The wait before a task that failed is started again, ms. */
 const RESTART_MS = 1_000;
+
+/** A timer with a longer delay fires at once. */
+const SLEEP_MAX_MS = 2 ** 31 - 1;
+
+/** Rejects with INVALID_ARGUMENT. */
+const sleepUntilAborted = async (
+  clock: Pick<Clock, 'setTimer'>,
+  ms: number,
+  signal: AbortSignal,
+): Promise<void> => {
+  if (typeof ms !== 'number' || Number.isNaN(ms)) throw invalid('sleep takes a number of milliseconds');
+  if (signal.aborted) return;
+  await new Promise<void>((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = clock.setTimer(Math.min(Math.max(0, ms), SLEEP_MAX_MS), end);
+    signal.addEventListener('abort', end);
+  });
+  if (ms > SLEEP_MAX_MS) await sleepUntilAborted(clock, ms - SLEEP_MAX_MS, signal);
+};
 
 /** A call of `whileMaster`. */
 export interface RegisteredTask {
@@ -62,13 +87,15 @@ export class MasterTaskRunner {
 
   async #run(signal: AbortSignal): Promise<void> {
     const { clock, telemetry } = this.#shared;
-    const { groupIdx, master } = this.#group;
+    const { groupIdx, master, timestamps } = this.#group;
     const { version } = master.known;
+    const nowMs = (): number => timestamps.agreedNowMs();
+    const sleep = (ms: number): Promise<void> => sleepUntilAborted(clock, ms, signal);
     this.#runsIn.add(groupIdx);
     // Not within the turn of the group.
     await Promise.resolve();
     try {
-      if (!signal.aborted) await this.#task({ groupIdx, signal, version });
+      if (!signal.aborted) await this.#task({ groupIdx, signal, version, nowMs, sleep });
       this.#doneFor = signal;
     } catch (error) {
       if (!signal.aborted) {

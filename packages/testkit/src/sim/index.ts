@@ -41,6 +41,7 @@ export type { Failure } from './cluster/watcher.ts';
 export type {
   AllGroups,
   ClientCall,
+  KeyedProposal,
   Workload,
   WorkloadConsistency,
   WorkloadOperation,

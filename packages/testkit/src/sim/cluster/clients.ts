@@ -130,7 +130,10 @@ export class Clients {
       this.counts.skipped++;
       return;
     }
-    const operation = workload.operation(planned.index, randomOf(seed, planned.index));
+    const operation = routes.withKey(
+      workload.operation(planned.index, randomOf(seed, planned.index)),
+      planned.index,
+    );
     let route: Route | undefined;
     watcher.check(() => void (route = routes.of(operation, planned.groupIdx, process)));
     if (route === undefined) return;

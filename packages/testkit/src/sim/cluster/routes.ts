@@ -1,10 +1,11 @@
 /** Decides which group a call of the workload goes to, as a handle with a key does. */
 
-import { keyGroupsOf } from '@gaios/engine/internal';
+import { encodeValue } from '@gaios/codec';
+import { isKeyedMachine, keyGroupsOf } from '@gaios/engine/internal';
 import { groupOfKey, slotOfKey } from '@gaios/machine/caller';
 import type { SlotPlace, StateMachine } from '@gaios/sm-base';
 import { violated } from '../checkers/violation.ts';
-import type { WorkloadOperation } from '../workload/workload.ts';
+import type { KeyedProposal, WorkloadOperation } from '../workload/workload.ts';
 
 export interface Route {
   readonly groupIdx: number;
@@ -24,6 +25,7 @@ export class Routes {
   /** The `static groups` of the classes that have them, by `smId`. */
   readonly #groups = new Map<number, number>();
   readonly #movable = new Set<number>();
+  readonly #keyed = new Set<number>();
   /** What each process has learned of moves, by `smId/slot`. So a call often names a place that is over. */
   readonly #learned = new WeakMap<object, Map<string, Route>>();
 
@@ -40,6 +42,20 @@ export class Routes {
     const groups = keyGroupsOf(machine);
     if (groups > 0) this.#groups.set(machine.smId, groups);
     if (canMove(machine)) this.#movable.add(machine.smId);
+    if (isKeyedMachine(machine)) this.#keyed.add(machine.smId);
+  }
+
+  /** Puts the key into the value or the query of a `KeyedStateMachine`, as its handle does. */
+  withKey(call: WorkloadOperation | KeyedProposal, index: number): WorkloadOperation {
+    const { smId, key } = call;
+    if (call.kind === 'read')
+      return this.#keyed.has(smId) ? { ...call, query: this.queryFor(smId, key, call.query) } : call;
+    if ('values' in call) return call;
+    return { ...call, values: [encodeValue({ key, operation: call.operation, index }, { exact: true })] };
+  }
+
+  queryFor(smId: number, key: string | undefined, query: unknown): unknown {
+    return this.#keyed.has(smId) ? { key, query } : query;
   }
 
   groupsOf(smId: number): number {

@@ -90,7 +90,7 @@ export class Copy {
   }
 
   query(smId: number, query: unknown, slot?: number): Promise<unknown> {
-    const at = { ...this.#stateOf(smId), ...(slot !== undefined && { slot }) };
+    const at = { ...this.#stateOf(smId), nowMs: this.#position.nowMs, ...(slot !== undefined && { slot }) };
     return this.#call(smId, 'query', (machine) =>
       machine.query === undefined
         ? violated('invariant', `machine ${smId} has no method query`)

@@ -42,7 +42,7 @@ export const checkInvariant = (parts: InvariantParts, cut: Cut, isBackup: boolea
         const slot = routes.movable.has(smId) ? slotOfKey(key, groups) : undefined;
         const groupIdx = slot === undefined ? groupOfKey(key, groups) : ownerOf(smId, slot);
         const copy = copies[groupIdx] ?? violated('invariant', `the run has no group ${groupIdx}`);
-        return copy.query(smId, query, slot) as Promise<T>;
+        return copy.query(smId, routes.queryFor(smId, key, query), slot) as Promise<T>;
       },
       readAll: <T>(smId: number, query: unknown): Promise<T[]> => {
         const having = copies.filter((copy) => copy.has(smId));

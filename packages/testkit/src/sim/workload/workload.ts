@@ -17,6 +17,14 @@ export type WorkloadOperation = WorkloadCall & {
   readonly groupIdx?: number;
 };
 
+/** An operation for a `KeyedStateMachine`. Equal operations may repeat, since the simulator makes each value unique. */
+export interface KeyedProposal {
+  readonly kind: 'propose';
+  readonly smId: number;
+  readonly key: string;
+  readonly operation: unknown;
+}
+
 type WorkloadCall =
   /** Each value must differ from the values of all other operations. Several values share one instance. */
   | { readonly kind: 'propose'; readonly smId: number; readonly values: readonly Uint8Array[] }
@@ -72,7 +80,7 @@ export interface AllGroups {
 /** What the clients of a simulated `StateMachine` do, and what must hold. */
 export interface Workload {
   /** Returns one call. Put `index` into its values, since all values of a run must be different. */
-  operation(index: number, random: SeededRandom): WorkloadOperation;
+  operation(index: number, random: SeededRandom): WorkloadOperation | KeyedProposal;
   /** Called at each start of a node. Begin your own tasks here, for example with `node.whileMaster`. */
   started?(node: Node): void;
   /**
