@@ -23,7 +23,7 @@ export const PAYLOAD_FIELDS_MAX = 2 ** 21;
 
 /**
  * The number of fields in the framework's state: 10,000 clients with 64 results of five fields each have 3.3 million,
- * and so have as many sessions.
+ * and so have as many sessions. Wide sessions add at most 100,000 results.
  */
 export const FRAMEWORK_FIELDS_MAX = 2 ** 23;
 

@@ -386,8 +386,8 @@ export const executionBugs = {
     probe('keptResults'),
     {
       file: engine('execution/session-table'),
-      find: 'row.results.filter(({ number }) => number >= floor)',
-      replace: '[...row.results]',
+      find: '(row.results[0]?.number ?? floor) < floor',
+      replace: '(row.results[0]?.number ?? floor) < 0',
     },
   ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -44,7 +44,7 @@ export interface ClientRequest {
   readonly openedAt?: number;
 }
 
-/** A row is never changed, only replaced, so that a checkpoint can take it as it is. */
+/** What a table remembers of one client. */
 export interface ClientRow<R = unknown> {
   readonly clientId: string;
   /** Numbers up to this one may have been executed and forgotten. */
@@ -53,10 +53,36 @@ export interface ClientRow<R = unknown> {
   readonly results: readonly ClientResult<R>[];
 }
 
+/** A row as a table holds it. Each request changes it in place, so a checkpoint gets a copy. */
+export interface OpenRow<R> extends ClientRow<R> {
+  forgottenUpTo: number;
+  readonly results: ClientResult<R>[];
+}
+
+export const copyOfRow = <R, Row extends ClientRow<R>>(row: Row & ClientRow<R>): Row & OpenRow<R> => ({
+  ...row,
+  results: [...row.results],
+});
+
+/** Adds a result in the order of the numbers. It nearly always belongs at the end. */
+export const addResult = <R>({ results }: OpenRow<R>, result: ClientResult<R>): void => {
+  let at = results.push(result) - 1;
+  for (; at > 0 && results[at - 1]!.number >= result.number; at--) results[at] = results[at - 1]!;
+  results[at] = result;
+};
+
+/** Forgets the result with the lowest number, and returns it. */
+export const forgetLowest = <R>(row: OpenRow<R>): R => {
+  const { number, result } = row.results.shift()!;
+  row.forgottenUpTo = Math.max(row.forgottenUpTo, number);
+  return result;
+};
+
 /** The first result; `expired` if it may have been executed and forgotten; undefined if the client has not used the number. */
 export const findInRow = <R>(row: ClientRow<R>, number: number): ClientResult<R> | 'expired' | undefined => {
-  const known = row.results.findLast((each) => each.number <= number);
-  if (known?.number === number) return known;
+  const { results } = row;
+  for (let at = results.length - 1; at >= 0 && results[at]!.number >= number; at--)
+    if (results[at]!.number === number) return results[at];
   return number <= row.forgottenUpTo ? 'expired' : undefined;
 };
 
@@ -68,7 +94,7 @@ export let newInTurn: <R>(table: ClientTable<R>) => (request: ClientRequest) => 
 
 export class ClientTable<R = unknown> {
   /** In order of last use, the oldest first. */
-  readonly #rows = new Map<string, ClientRow<R | undefined>>();
+  readonly #rows = new Map<string, OpenRow<R | undefined>>();
   readonly #bytesOf: (result: R | undefined) => number;
   #bytes = 0;
   /** It stands before the oldest row. A new iterator would first pass the places of all rows that were deleted. */
@@ -111,7 +137,7 @@ export class ClientTable<R = unknown> {
     };
   }
 
-  /** What the table has of a client. */
+  /** What the table has of a client. The client's next request changes it. */
   rowOf(clientId: string): ClientRow<R | undefined> | undefined {
     return this.#rows.get(clientId);
   }
@@ -126,14 +152,13 @@ export class ClientTable<R = unknown> {
     earlier?: ClientRow<R | undefined>,
   ): ClientRow<R | undefined> | undefined {
     if (earlier !== undefined) this.#bytes += this.#bytesOfRow(earlier);
-    const row = earlier ?? this.#rows.get(clientId);
-    const results = [...(row?.results ?? [])];
-    results.splice(results.findLastIndex(({ number }) => number < result.number) + 1, 0, result);
-    const oldest = results.length > CLIENT_RESULTS ? results.shift() : undefined;
-    const forgottenUpTo = Math.max(row?.forgottenUpTo ?? 0, oldest?.number ?? 0);
-    this.#bytes += this.#bytesOf(result.result) - this.#bytesOf(oldest?.result);
+    const known = earlier === undefined ? this.#rows.get(clientId) : copyOfRow(earlier);
+    const row = known ?? { clientId, forgottenUpTo: 0, results: [result] };
+    if (known !== undefined) addResult(known, result);
+    this.#bytes += this.#bytesOf(result.result);
+    if (row.results.length > CLIENT_RESULTS) this.#bytes -= this.#bytesOf(forgetLowest(row));
     this.#rows.delete(clientId);
-    this.#rows.set(clientId, { clientId, forgottenUpTo, results });
+    this.#rows.set(row.clientId, row);
     const silent =
       this.#rows.size > CLIENTS_MAX ? (this.#oldest ??= this.#rows.values()).next().value : undefined;
     this.#recordsSinceDrop = silent === undefined ? this.#recordsSinceDrop + 1 : 0;
@@ -171,7 +196,7 @@ export class ClientTable<R = unknown> {
 
   /** In order of last use. The log decides this order, so equal tables give equal rows. */
   state(): ClientRow<R | undefined>[] {
-    return [...this.#rows.values()];
+    return Array.from(this.#rows.values(), copyOfRow);
   }
 
   /** Replaces everything that was recorded so far. */
@@ -180,7 +205,7 @@ export class ClientTable<R = unknown> {
     this.#oldest = undefined;
     this.#bytes = 0;
     for (const row of rows) {
-      this.#rows.set(row.clientId, row);
+      this.#rows.set(row.clientId, copyOfRow(row));
       this.#bytes += this.#bytesOfRow(row);
     }
   }

@@ -91,13 +91,25 @@ const isPlain = (value: object): boolean => {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 };
 
+const SPARE_BYTES = 4_096;
+/** Up to this size, a loop copies faster than a view can be made. */
+const LOOP_BYTES_MAX = 128;
+/** The memory of the last writer. A writer takes it away, since a getter of a result may cause another encoding. */
+let spare: Buffer | undefined;
+
+const takeSpare = (): Buffer => {
+  const bytes = spare ?? Buffer.allocUnsafeSlow(SPARE_BYTES);
+  spare = undefined;
+  return bytes;
+};
+
 class Writer {
   /** A text had a lone surrogate, which UTF-8 cannot hold. */
   hasChangedText = false;
   readonly #bytesMax: number;
   readonly #depthMax: number;
   readonly #isExact: boolean;
-  #bytes = Buffer.allocUnsafe(64);
+  #bytes = takeSpare();
   #used = 0;
 
   constructor(bytesMax: number, depthMax: number, isExact = false) {
@@ -106,8 +118,14 @@ class Writer {
     this.#depthMax = depthMax;
   }
 
+  /** Returns a copy of what was written, and ends the use of this writer. */
   bytes(): Uint8Array {
-    return new Uint8Array(this.#bytes.subarray(0, this.#used));
+    const [written, used] = [this.#bytes, this.#used];
+    if (written.length === SPARE_BYTES) spare = written;
+    if (used > LOOP_BYTES_MAX) return new Uint8Array(written.subarray(0, used));
+    const copy = new Uint8Array(used);
+    for (let at = 0; at < used; at++) copy[at] = written[at]!;
+    return copy;
   }
 
   /** Returns false if the value cannot be encoded. */
@@ -168,15 +186,25 @@ class Writer {
 
   #text(text: string): boolean {
     this.hasChangedText ||= LONE_SURROGATE.test(text);
-    return this.#part(Buffer.from(text));
+    const isAscii = Buffer.byteLength(text) === text.length;
+    if (!isAscii) return this.#part(Buffer.from(text));
+    if (!this.#beginPart(text.length)) return false;
+    this.#used += this.#bytes.write(text, this.#used, 'latin1');
+    return true;
   }
 
   #part(part: Uint8Array): boolean {
-    if (this.#used + part.length > this.#bytesMax) return false;
-    this.#count(part.length);
-    this.#reserve(part.length);
+    if (!this.#beginPart(part.length)) return false;
     this.#bytes.set(part, this.#used);
     this.#used += part.length;
+    return true;
+  }
+
+  /** Writes the length of a part, and makes room for its bytes. */
+  #beginPart(length: number): boolean {
+    if (this.#used + length > this.#bytesMax) return false;
+    this.#count(length);
+    this.#reserve(length);
     return true;
   }
 
@@ -184,6 +212,7 @@ class Writer {
     if (this.#used + count <= this.#bytes.length) return;
     const larger = Buffer.allocUnsafe(Math.max(2 * this.#bytes.length, this.#used + count));
     larger.set(this.#bytes.subarray(0, this.#used));
+    if (this.#bytes.length === SPARE_BYTES) spare = this.#bytes;
     this.#bytes = larger;
   }
 }
