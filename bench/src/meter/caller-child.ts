@@ -1,13 +1,15 @@
 /** The callers of three nodes: clients of the bank, or users of the template's routes. Each has its own connections. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connect, type StateMachineHandle } from '@gaios/client';
 import { transfersOf } from '../bank/accounts.ts';
 import { CALLERS_MAX, type Bank } from '../bank/bank.ts';
 import { openGaios } from '../bank/gaios.ts';
 import { serveChild } from '../harness/serve-child.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 import { HttpConnection } from '../http/connection.ts';
 import { askerOf, draw, LISTED_ORDERS, placeOrder, readList, type Ask } from '../shop/customers.ts';
-import { ACCOUNTS, makeCalls, type Turn } from './calls.ts';
+import { ACCOUNTS, makeCalls, VALUE, type Turn } from './calls.ts';
 
 export type ClusterWork = keyof typeof calls;
 
@@ -19,6 +21,7 @@ const REPEAT_MS = 100;
 
 const drawTransfer = transfersOf('even', ACCOUNTS);
 let bank: Bank;
+let counter: StateMachineHandle;
 let shop = { addresses: [] as readonly string[], users: 0 };
 let asks: Ask[] = [];
 
@@ -41,6 +44,7 @@ const calls = {
   transfer: (caller: number) => bank.transfer(drawTransfer(), caller, false),
   order: (caller: number) => order(caller, READERS + draw(shop.users - READERS)),
   list,
+  proposeByClient: () => counter.propose(VALUE),
 };
 
 /** A server closes an idle connection after five seconds, and the other sides may take as long for their turns. */
@@ -59,6 +63,9 @@ const reopening = (address: string): Pick<HttpConnection, 'request'> => {
 serveChild({
   bank: async (target: { address: string; store: 'memory' | 'sqlite' }) => {
     bank = await openGaios({ system: 'Gaios', ...target }, ACCOUNTS);
+  },
+  counter: async (address: string) => {
+    counter = (await connect(address, { token: TOKEN, timeoutMs: 120_000 })).stateMachine(1);
   },
   shop: async (given: typeof shop) => {
     shop = given;

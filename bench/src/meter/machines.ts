@@ -12,6 +12,10 @@ export class Counter extends StateMachine {
   execute(): number {
     return ++this.#count;
   }
+
+  override query(): number {
+    return this.#count;
+  }
 }
 
 const keyOfAccount = (id: number): string => `account-${id}`;

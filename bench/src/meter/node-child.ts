@@ -1,7 +1,7 @@
 /** A single node that does not sync, with its callers in the same process. */
 
 import { join } from 'node:path';
-import { Node, type NodeOptions } from 'gaios';
+import { Node, type NodeOptions, type StateMachineHandle } from 'gaios';
 import { transfersOf, type Transfer } from '../bank/accounts.ts';
 import { MemoryBank } from '../bank/memory-bank.ts';
 import { SqliteBank } from '../bank/sqlite-bank.ts';
@@ -29,6 +29,7 @@ class OtherBank extends MemoryBank {
 
 const machinesIn = {
   bytes: () => ({ stateMachines: () => [new Counter()] }),
+  threads: () => ({ threads: { module: new URL('counter-server.js', import.meta.url) } }),
   memory: () => ({ stateMachines: () => [new MemoryBank()] }),
   two: () => ({ stateMachines: () => [new MemoryBank(), new OtherBank()] }),
   keyed: () => ({ stateMachines: () => [new KeyedBank()] }),
@@ -43,10 +44,16 @@ let node: Node;
 let banks: Bank[] = [];
 /** The first bank, through a handle with a key. */
 let withKey: Bank;
+let handle: StateMachineHandle;
 let count = 0;
 
 const calls = {
   propose: () => node.propose(0, VALUE, 1),
+  proposeWithId: (caller: number) =>
+    node.propose(0, VALUE, 1, { requestId: { clientId: `caller-${caller}`, number: ++count } }),
+  proposeByHandle: () => handle.propose(VALUE),
+  read: () => node.read(0, 1, 'key'),
+  readObject: () => node.read(0, 1, { type: 'get', key: 'key' }),
   transfer: () => banks[count++ % banks.length]!.transfer(draw()),
   transferWithKey: () => withKey.transfer(draw()),
   view: () => banks[0]!.balance(count++ % ACCOUNTS),
@@ -62,7 +69,8 @@ serveChild({
       timeoutMs: 120_000,
       ...machinesIn[machines](folder),
     });
-    if (machines === 'bytes') return;
+    if (machines === 'bytes') handle = node.stateMachine(1);
+    if (machines === 'bytes' || machines === 'threads') return;
     const classes =
       machines === 'keyed' ? [KeyedBank] : machines === 'two' ? [MemoryBank, OtherBank] : [MemoryBank];
     const handleOf = (bank: object, options?: object): Bank =>

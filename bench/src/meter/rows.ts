@@ -72,6 +72,12 @@ const bankOnThree =
     return withCallers(build, servers, 'bank', { address, store });
   };
 
+const counterOnThree: Starter = async (build, parentFolder) => {
+  const module = new URL('counter-server.js', import.meta.url);
+  const { servers, address } = await startGaiosServers(build, parentFolder, module, NO_SYNCS);
+  return withCallers(build, servers, 'counter', address);
+};
+
 const template: Starter = async (build, parentFolder) => {
   const project = makeProject(build, parentFolder);
   const { servers, ports } = await startGaiosShop(build, project, parentFolder, USERS, oneZone, NO_SYNCS);
@@ -99,13 +105,18 @@ const proposalsTo = (groups: number): Pick<Row, 'start' | 'work' | 'beside'> => 
 const [oneGroup, twentyGroups] = [proposalsTo(1), proposalsTo(20)];
 const [bytes, memory, sqlite] = [oneNode('bytes'), oneNode('memory'), oneNode('sqlite')];
 const threeNodes = bankOnThree('memory');
-const keyed = oneNode('keyed');
+const [keyed, threads] = [oneNode('keyed'), oneNode('threads')];
 const beside = { name: 'no key', start: memory, limit: { ratio: 3, shortfall: 'BROKEN' } } as const;
 
 /** A turn takes about 20 ms on one node, and 50 to 150 ms on three. Neighbours with one `start` share their processes. */
 export const ROWS: readonly Row[] = [
   { id: 'propose/c50', start: bytes, work: 'propose', callers: 50, calls: 4_000 },
   { id: 'propose/c1', start: bytes, work: 'propose', callers: 1, calls: 250 },
+  { id: 'request-id/c50', start: bytes, work: 'proposeWithId', callers: 50, calls: 2_000 },
+  { id: 'handle/c100', start: bytes, work: 'proposeByHandle', callers: 100, calls: 1_500 },
+  { id: 'thread/read/c100', start: threads, work: 'read', callers: 100, calls: 1_500 },
+  { id: 'thread/object/c100', start: threads, work: 'readObject', callers: 100, calls: 1_500 },
+  { id: 'thread/read/c1', start: threads, work: 'read', callers: 1, calls: 200 },
   { id: 'memory/transfer/c50', start: memory, work: 'transfer', callers: 50, calls: 600 },
   { id: 'memory/transfer/c1', start: memory, work: 'transfer', callers: 1, calls: 100 },
   { id: 'memory/view/c50', start: memory, work: 'view', callers: 50, calls: 1_200 },
@@ -123,6 +134,7 @@ export const ROWS: readonly Row[] = [
   { id: 'nodes/transfer/c50', start: threeNodes, work: 'transfer', callers: 50, calls: 250 },
   { id: 'nodes/transfer/c1', start: threeNodes, work: 'transfer', callers: 1, calls: 30, warmTurns: 240 },
   { id: 'nodes/sqlite/c50', start: bankOnThree('sqlite'), work: 'transfer', callers: 50, calls: 250 },
+  { id: 'nodes/client/c1000', start: counterOnThree, work: 'proposeByClient', callers: 1_000, calls: 3_000 },
   { id: 'template/order/c50', start: template, work: 'order', callers: 50, calls: 50 },
   { id: 'template/order/c1', start: template, work: 'order', callers: 1, calls: 6 },
   { id: 'template/list/c50', start: template, work: 'list', callers: 50, calls: 150 },

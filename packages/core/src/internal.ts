@@ -1,6 +1,13 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
-export { addResult, copyOfRow, findInRow, forgetLowest, newInTurn, type OpenRow } from './exactly-once/client-table.ts';
+export {
+  addResult,
+  copyOfRow,
+  findInRow,
+  forgetLowest,
+  newInTurn,
+  type OpenRow,
+} from './exactly-once/client-table.ts';
 export { isOnlyVoter } from './protocol/configuration.ts';
 export type { GroupLinks, LinkedOptions } from './protocol/links.ts';
 export { RESTORED_PLAN } from './protocol/generations.ts';

@@ -10,6 +10,7 @@ import {
   type SmId,
 } from '@gaios/sm-base';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { keepClusterVersion } from '../../../verify/src/harness/last-release.ts';
 import { groupOfKey, StrictMachine, type Node } from '../../node/src/index.ts';
 import { ByteSessions } from '../src/bytes/sessions.ts';
 
@@ -219,6 +220,25 @@ test('a session from before the table goes on in it, and a purge then erases its
   expect(await cluster.complete(client.stateMachine(SUM).propose(Buffer.from('last')))).toBe('last');
   await cluster.waitForConvergence();
   expect(echoes.slice(1).map(({ count }) => count)).toEqual([7, 7, 7]);
+});
+
+test.each([
+  ['small results', 1, true, 300],
+  ['large results', 100_000, true, 64],
+  ['small results, until the upgrade is finished', 1, false, 64],
+])('with %s, a session has as many values under way as it may', async (_, bytes, isUpgraded, expected) => {
+  const restore = isUpgraded ? undefined : keepClusterVersion(2);
+  await startEchoes();
+  const handle = cluster.node(1).stateMachine(SUM);
+  const value = Buffer.alloc(bytes, 'a');
+  await cluster.complete(handle.propose(value));
+  const requestIdOf = jest.spyOn(ByteSessions.prototype, 'requestIdOf');
+  const results = await cluster.complete(Promise.all(Array.from({ length: 300 }, () => handle.propose(ONE))));
+  const widths = requestIdOf.mock.calls.map(([{ number, floor }]) => number - floor + 1);
+  requestIdOf.mockRestore();
+  restore?.();
+  expect(new Set(results)).toEqual(new Set(['\x01']));
+  expect(Math.max(...widths.slice(0, expected + 1))).toBe(expected);
 });
 
 test('a purge keeps the results that are newer than its age', async () => {

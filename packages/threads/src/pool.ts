@@ -128,7 +128,7 @@ export class ThreadPool {
     const { code } = this.#description;
     const data = { url: this.#url, options: threads.options, code, hasLimit: limitMs() > 0 };
     const thread = new Thread({
-      start: ({ cells }) => startWorker({ activity: cells, ...data }),
+      start: ({ cells }, { memory }) => startWorker({ activity: cells, answers: memory, ...data }),
       isApart: number >= this.#count,
       limitMs,
       blocked: (groupIdx) => telemetry.log('warn', BLOCKED, { thread: number, groupIdx }),

@@ -4,8 +4,10 @@ import type { Worker } from 'node:worker_threads';
 import { reasonOf, systemClock } from '@gaios/engine/internal';
 import { GaiosError, type Timer } from '@gaios/sm-base';
 import { Activity } from './activity.ts';
+import { AnswerRing } from './answer-ring.ts';
 import { Channel } from './channel.ts';
-import { PING, type Callbacks, type CallbackRequest, type Request } from './messages.ts';
+import { isQuery, PING, type Callbacks, type CallbackRequest, type Request } from './messages.ts';
+import { QueryBatches } from './query-batches.ts';
 
 /** The longest time between two checks whether the worker answers, ms. */
 const CHECK_MS = 1_000;
@@ -17,7 +19,7 @@ const REPORTED_CHECKS = 10;
 export const EXIT_MS = 5_000;
 
 export interface ThreadParts {
-  readonly start: (activity: Activity) => Worker;
+  readonly start: (activity: Activity, answers: AnswerRing) => Worker;
   /** Whether the thread is for groups that have ended another one. */
   readonly isApart: boolean;
   /** For how long an operation or a query may block the worker. 0: for ever. */
@@ -30,6 +32,7 @@ export class Thread {
   /** Called if the worker ends before `close`, after its calls have failed. */
   readonly onEnd = new Set<(error: GaiosError) => void>();
   readonly isApart: boolean;
+  readonly queries: QueryBatches;
   /** Why the worker has ended, and for which group it was working then. */
   end: { readonly error: GaiosError; readonly culprit: number | undefined } | undefined;
   readonly #parts: ThreadParts;
@@ -48,8 +51,12 @@ export class Thread {
   constructor(parts: ThreadParts) {
     this.#parts = parts;
     this.isApart = parts.isApart;
-    const worker = (this.#worker = parts.start(this.#activity));
-    this.#channel = new Channel(worker, ([number, method]) => {
+    const answers = new AnswerRing();
+    const worker = (this.#worker = parts.start(this.#activity, answers));
+    this.queries = new QueryBatches((request) => this.call(request), answers);
+    this.#channel = new Channel(worker, (request) => {
+      if ('id' in request) return this.queries.answered(request);
+      const [number, method] = request;
       const callbacks = this.#callbacks.get(number);
       if (callbacks === undefined) throw new GaiosError('ABORTED');
       return callbacks[method]?.();
@@ -72,6 +79,7 @@ export class Thread {
   }
 
   call<T>(request: Request): Promise<T> {
+    this.queries.flush();
     if (this.#timer === undefined) this.#checkLater();
     return this.#channel.call(request);
   }
@@ -111,13 +119,13 @@ export class Thread {
    * used in that time. Only limited work counts, or the time of a slow load would end the work that follows it.
    */
   #checkLater(silences = 0, usedMs = 0): void {
-    const { received } = this.#channel;
+    const received = this.#received;
     const limitMs = this.#parts.limitMs();
     const checkMs = Math.min(CHECK_MS, limitMs / CHECKS_MIN || Infinity);
     this.#timer = systemClock.setTimer(checkMs, () => {
       this.#timer = undefined;
       if (this.#channel.waiting.size === 0) return;
-      if (this.#channel.received > received) return this.#checkLater();
+      if (this.#received > received) return this.#checkLater();
       // A worker that only waits for a promise answers this.
       if (silences === 0) this.#channel.call(PING).catch(() => {});
       const { groupIdx, limits } = this.#activity.work;
@@ -126,6 +134,10 @@ export class Thread {
       else if (limits > 0 && limitMs > 0 && usedMs >= limitMs) this.#interrupt(limitMs, limits);
       this.#checkLater(silences + 1, limits > 0 ? usedMs + checkMs / limits : usedMs);
     });
+  }
+
+  get #received(): number {
+    return this.#channel.received + this.queries.received;
   }
 
   #interrupt(limitMs: number, limits: number): void {
@@ -149,7 +161,7 @@ export class Thread {
     const { groupIdx } = this.#activity.work;
     const held = new Set(groupIdx === undefined ? [] : [groupIdx]);
     for (const [id, { request }] of this.#channel.waiting)
-      if (request !== PING && request.method !== 'query' && this.#activity.hasBegun(id))
+      if (request !== PING && !isQuery(request) && this.#activity.hasBegun(id))
         held.add(request.incarnation.groupIdx);
     this.#heldGroups = held;
     this.#end('it has begun to exit');

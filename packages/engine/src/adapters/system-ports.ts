@@ -21,6 +21,10 @@ const wallMs = (): number => Date.now();
 /** Jest gives each test file a copy of `process`, and may fake its `nextTick` before any import. This is the original. */
 export const nextTick = runInThisContext('process.nextTick') as (callback: () => void) => void;
 
+/** Runs `callback` when the pending promise callbacks, and all that they lead to, have run. */
+export const afterPromises = (callback: () => void): void =>
+  void Promise.resolve().then(() => nextTick(callback));
+
 /** Undefined until the first reading, and null if the file cannot be read. It stays open, as it does in `top`. */
 let procUptime: number | null | undefined;
 const procText = Buffer.alloc(32);
