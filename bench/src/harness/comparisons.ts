@@ -122,6 +122,7 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
   Redis: [
     ['jobs/set/c1000', 'rate', 1],
     ['jobs/add/c1000', 'rate', 1],
+    ['jobs/set100/c10', 'rate', 1],
   ],
   Restate: [
     ['http/c100', 'rate', 12],

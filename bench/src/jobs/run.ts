@@ -12,7 +12,12 @@ const PRODUCERS = 10;
 const all = [4, 50].map((workers) => ({ id: `jobs/w${workers}`, workers, clients: PRODUCERS }));
 type Row = (typeof all)[number];
 
-const allWrites = ['set', 'add'].map((work) => ({ id: `jobs/${work}/c1000`, work, clients: 1_000 }));
+const allWrites = [
+  { id: 'jobs/set/c1000', work: 'set', clients: 1_000 },
+  { id: 'jobs/add/c1000', work: 'add', clients: 1_000 },
+  // Each call writes 100 keys, so as many keys are in flight as in the first row.
+  { id: 'jobs/set100/c10', work: 'setMany', clients: 10 },
+];
 type Write = (typeof allWrites)[number];
 const WRITERS: Callers = { program: new URL('writes-child.js', import.meta.url), start: {} };
 

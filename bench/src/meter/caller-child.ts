@@ -1,12 +1,13 @@
-/** The callers of three nodes: clients of the bank, or users of the template's routes. Each has its own connections. */
+/** The callers outside the nodes: clients of the bank or the map, or users of the template's routes. Each has its own connections. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type StateMachineHandle } from '@gaios/client';
+import { ReplicatedMap } from '@gaios/recipes/client';
 import { transfersOf } from '../bank/accounts.ts';
 import { CALLERS_MAX, type Bank } from '../bank/bank.ts';
 import { openGaios } from '../bank/gaios.ts';
 import { serveChild } from '../harness/serve-child.ts';
-import { TOKEN } from '../harness/work-dir.ts';
+import { AUTHORIZATION, TOKEN } from '../harness/work-dir.ts';
 import { HttpConnection } from '../http/connection.ts';
 import { askerOf, draw, LISTED_ORDERS, placeOrder, readList, type Ask } from '../shop/customers.ts';
 import { ACCOUNTS, makeCalls, VALUE, type Turn } from './calls.ts';
@@ -19,11 +20,25 @@ const READERS = 50;
 const FIRST_CALLERS = 5;
 const REPEAT_MS = 100;
 
+const KEYS = 10_000;
+const ORDER = {
+  id: 123_456,
+  customer: { name: 'Ann Example', mail: 'ann@example.org', city: 'Springfield' },
+  paid: true,
+  lines: Array.from({ length: 8 }, (_, at) => ({
+    sku: `sku-${1_000 + at}`,
+    count: at + 1,
+    cents: 1_999 + at,
+  })),
+};
+
 const drawTransfer = transfersOf('even', ACCOUNTS);
 let bank: Bank;
 let counter: StateMachineHandle;
 let shop = { addresses: [] as readonly string[], users: 0 };
 let asks: Ask[] = [];
+let map: ReplicatedMap;
+let connections: Pick<HttpConnection, 'request'>[] = [];
 
 /** With all processes on one core, a side may refuse calls. The repeats are a part of its cost. */
 const repeating = async (call: () => Promise<unknown>): Promise<unknown> => {
@@ -40,7 +55,15 @@ const order = (caller: number, user: number): Promise<unknown> =>
 
 const list = (caller: number): Promise<void> => readList(asks[caller]!, draw(READERS));
 
+const askBank = async (caller: number, path: string, json?: string): Promise<void> => {
+  const { status, body } = await connections[caller]!.request(`/machines/1/${path}`, json, AUTHORIZATION);
+  if (status !== 200) throw new Error(`the answer is ${status} ${body}`);
+};
+
 const calls = {
+  setObject: () => map.set(`key-${draw(KEYS)}`, ORDER),
+  postTransfer: (caller: number) => askBank(caller, 'transfer', JSON.stringify(drawTransfer())),
+  getBalance: (caller: number) => askBank(caller, `balance?argument=${draw(ACCOUNTS)}`),
   transfer: (caller: number) => bank.transfer(drawTransfer(), caller, false),
   order: (caller: number) => order(caller, READERS + draw(shop.users - READERS)),
   list,
@@ -66,6 +89,12 @@ serveChild({
   },
   counter: async (address: string) => {
     counter = (await connect(address, { token: TOKEN, timeoutMs: 120_000 })).stateMachine(1);
+  },
+  map: async (address: string) => {
+    map = new ReplicatedMap(await connect(address, { token: TOKEN, timeoutMs: 120_000 }));
+  },
+  http: (address: string) => {
+    connections = Array.from({ length: CALLERS_MAX }, () => reopening(address));
   },
   shop: async (given: typeof shop) => {
     shop = given;

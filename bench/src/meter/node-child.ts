@@ -6,6 +6,7 @@ import { transfersOf, type Transfer } from '../bank/accounts.ts';
 import { MemoryBank } from '../bank/memory-bank.ts';
 import { SqliteBank } from '../bank/sqlite-bank.ts';
 import { serveChild } from '../harness/serve-child.ts';
+import { TOKEN } from '../harness/work-dir.ts';
 import { ACCOUNTS, makeCalls, VALUE, type Turn } from './calls.ts';
 import { Counter, KeyedBank } from './machines.ts';
 
@@ -13,6 +14,8 @@ export interface Start {
   readonly machines: keyof typeof machinesIn;
   readonly folder: string;
   readonly port: number;
+  /** The address of a client port. */
+  readonly clients?: string;
 }
 
 export type NodeWork = keyof typeof calls;
@@ -60,13 +63,14 @@ const calls = {
 };
 
 serveChild({
-  start: async ({ machines, folder, port }: Start) => {
+  start: async ({ machines, folder, port, clients }: Start) => {
     node = await Node.run({
       nodeId: 1,
       nodes: [{ nodeId: 1, address: `127.0.0.1:${port}` }],
       dataDir: join(folder, 'data'),
       synchronous: 'off',
       timeoutMs: 120_000,
+      ...(clients !== undefined && { clients: { address: clients, token: TOKEN } }),
       ...machinesIn[machines](folder),
     });
     if (machines === 'bytes') handle = node.stateMachine(1);

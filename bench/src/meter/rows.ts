@@ -15,6 +15,8 @@ import type { Turn } from './calls.ts';
 import type { NodeWork, Start } from './node-child.ts';
 import type { Limit } from './verdict.ts';
 
+type Running = Pick<Servers, 'ownPids' | 'stop'>;
+
 export interface Processes {
   readonly pids: readonly number[];
   /** Asks the process that has the callers. */
@@ -40,7 +42,7 @@ export const ASK_MS = 300_000;
 const USERS = 500;
 const NO_SYNCS = { synchronous: 'off' };
 
-const processesOf = (callers: Child, servers?: Servers): Processes => ({
+const processesOf = (callers: Child, servers?: Running): Processes => ({
   pids: [callers.pid, ...(servers?.ownPids ?? [])],
   ask: (...request) => callers.ask(...request),
   stop: async () => {
@@ -58,7 +60,7 @@ const oneNode =
     return processesOf(callers);
   };
 
-const withCallers = async (build: Build, servers: Servers, name: string, of: unknown): Promise<Processes> => {
+const withCallers = async (build: Build, servers: Running, name: string, of: unknown): Promise<Processes> => {
   const callers = launch(build, new URL('caller-child.js', import.meta.url), 'callers');
   await callers.ask(name, of, ASK_MS);
   return processesOf(callers, servers);
@@ -76,6 +78,25 @@ const counterOnThree: Starter = async (build, parentFolder) => {
   const module = new URL('counter-server.js', import.meta.url);
   const { servers, address } = await startGaiosServers(build, parentFolder, module, NO_SYNCS);
   return withCallers(build, servers, 'counter', address);
+};
+
+const recipes: Starter = async (build, parentFolder) => {
+  const { servers, address } = await startGaiosServers(build, parentFolder, undefined, NO_SYNCS);
+  return withCallers(build, servers, 'map', address);
+};
+
+const bankOverHttp: Starter = async (build, parentFolder) => {
+  const [peerPort, port] = await freePorts(2);
+  const server = launch(build, new URL('node-child.js', import.meta.url), 'node');
+  const address = `127.0.0.1:${port}`;
+  const start: Start = {
+    machines: 'memory',
+    folder: makeFolder(parentFolder),
+    port: peerPort!,
+    clients: address,
+  };
+  await server.ask('start', start, ASK_MS);
+  return withCallers(build, { ownPids: [server.pid], stop: () => server.stop() }, 'http', address);
 };
 
 const template: Starter = async (build, parentFolder) => {
@@ -135,6 +156,9 @@ export const ROWS: readonly Row[] = [
   { id: 'nodes/transfer/c1', start: threeNodes, work: 'transfer', callers: 1, calls: 30, warmTurns: 240 },
   { id: 'nodes/sqlite/c50', start: bankOnThree('sqlite'), work: 'transfer', callers: 50, calls: 250 },
   { id: 'nodes/client/c1000', start: counterOnThree, work: 'proposeByClient', callers: 1_000, calls: 3_000 },
+  { id: 'map/set/c100', start: recipes, work: 'setObject', callers: 100, calls: 300 },
+  { id: 'http/transfer/c50', start: bankOverHttp, work: 'postTransfer', callers: 50, calls: 150 },
+  { id: 'http/view/c50', start: bankOverHttp, work: 'getBalance', callers: 50, calls: 200 },
   { id: 'template/order/c50', start: template, work: 'order', callers: 50, calls: 50 },
   { id: 'template/order/c1', start: template, work: 'order', callers: 1, calls: 6 },
   { id: 'template/list/c50', start: template, work: 'list', callers: 50, calls: 150 },

@@ -53,6 +53,7 @@ const titles: Readonly<Record<string, string>> = {
   'jobs/w50': 'jobs, 50 workers',
   'jobs/set/c1000': '`set` of a map, 1,000 in flight',
   'jobs/add/c1000': '`add` of a queue, 1,000 in flight',
+  'jobs/set100/c10': 'transactions of 100 keys, 10 in flight',
   'http/c100': 'commands over HTTP, 100 callers',
   'http/c1': 'commands over HTTP, 1 caller',
 };

@@ -35,14 +35,23 @@ export const encodePooled = (value: unknown, options?: ValueOptions, headerBytes
 export const encodeOwn = (value: unknown, headerBytes: number): Uint8Array =>
   new Encoder(new Writer(Infinity), OWN).encode(value).finishPooled(headerBytes);
 
+/** Like `encodePooled`, for a value that a parser has just made. Its properties are not inspected. */
+export const encodeParsed = (value: unknown, options: ValueOptions): Uint8Array =>
+  written(value, options, true).finishPooled(0);
+
 type ValueOptions = Parameters<typeof encodeValue>[1];
 
-const written = (value: unknown, options: ValueOptions): Writer => {
+const written = (value: unknown, options: ValueOptions, isChecked = false): Writer => {
   const bytesMax = options?.bytesMax ?? cbor.VALUE_BYTES_MAX;
   if (!(bytesMax >= 0))
     throw new GaiosError('INVALID_ARGUMENT', 'bytesMax must be a number that is not negative');
   const { dates, buffers } = options?.exact === true ? EXACT : PLAIN;
-  return new Encoder(new Writer(bytesMax), { name: options?.name ?? 'value', dates, buffers }).encode(value);
+  return new Encoder(new Writer(bytesMax), {
+    name: options?.name ?? 'value',
+    isChecked,
+    dates,
+    buffers,
+  }).encode(value);
 };
 
 /**

@@ -73,6 +73,11 @@ export class Builder implements Nested<Builder> {
     return stepOf(isKey ? 'map' : this.kind, this.index, this.key);
   }
 
+  /** Whether the next item is the value of the property with this name. */
+  isAtField(name: string): boolean {
+    return this.key === name && this.kind === 'object' && this.index % 2 === 1;
+  }
+
   /** Returns the reason if the item cannot be added. */
   add(item: unknown): string | undefined {
     const index = this.index++;

@@ -2,6 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { Builder } from './builder.ts';
+import { Encoded } from '../encoded.ts';
 import * as cbor from '../format.ts';
 import { KeyBudget } from './key-budget.ts';
 import { isBytes } from '../kinds.ts';
@@ -19,6 +20,8 @@ export class Decoder {
    * always be read.
    */
   budget: KeyBudget | undefined;
+  /** The properties of this name may stay `Encoded`, as views of the input. */
+  encodedField: string | undefined;
   private readonly reader: Reader;
   /** The innermost container that is open. */
   private open: Builder | undefined;
@@ -62,6 +65,12 @@ export class Decoder {
   private read(): unknown {
     const { reader } = this;
     reader.start = reader.offset;
+    if (this.encodedField !== undefined && this.open?.isAtField(this.encodedField) === true) {
+      const bytes = reader.canonicalItem(this.open.depth);
+      if (bytes !== undefined) return new Encoded(bytes);
+      // Another scan of each part of this item could take quadratic time.
+      this.encodedField = undefined;
+    }
     let initial = reader.byte();
     let isShared = false;
     while ((initial & cbor.MAJOR_MASK) === cbor.TAG) {
@@ -166,10 +175,17 @@ const readerOf = (bytes: Uint8Array, repairsText = false): Reader => {
   return reader;
 };
 
-const decode = (reader: Reader, shared?: unknown[], makesViews = false, budget?: KeyBudget): unknown => {
+const decode = (
+  reader: Reader,
+  shared?: unknown[],
+  makesViews = false,
+  budget?: KeyBudget,
+  encodedField?: string,
+): unknown => {
   const decoder = new Decoder(reader, shared);
   decoder.makesViews = makesViews;
   decoder.budget = budget;
+  decoder.encodedField = encodedField;
   const item = decoder.item();
   if (reader.remaining > 0) reader.refuse('more bytes follow the end', reader.offset);
   return item;
@@ -195,8 +211,18 @@ export function decodeValue(bytes: Uint8Array, options?: { views?: boolean }): u
  * Decodes an argument when a node first receives it from a caller, and limits what its keys may cost.
  * @throws GaiosError `INVALID_ARGUMENT` if its keys would cost too much time or memory; as `decodeValue` does.
  */
-export const decodeArgument = (bytes: Uint8Array): unknown =>
-  decode(readerOf(bytes), undefined, false, new KeyBudget());
+export const decodeArgument = (bytes: Uint8Array): unknown => decodeArgumentExcept(bytes, undefined);
+
+/** Like `decodeArgument`, with a field that may stay `Encoded`, as in `decodeExcept`. */
+export const decodeArgumentExcept = (bytes: Uint8Array, encodedField: string | undefined): unknown =>
+  decode(readerOf(bytes), undefined, false, new KeyBudget(), encodedField);
+
+/**
+ * Like `decodeValue`, but the properties named `encodedField` may stay `Encoded`, at any depth. The result is encoded as the
+ * same bytes as that of `decodeValue`, and the same input is refused.
+ */
+export const decodeExcept = (bytes: Uint8Array, encodedField: string | undefined): unknown =>
+  decode(readerOf(bytes), undefined, false, undefined, encodedField);
 
 /**
  * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.

@@ -1,6 +1,7 @@
 /** Reads heads and the items that hold no others. Every length is compared with the input before it is used. */
 
 import { GaiosError } from '@gaios/sm-base';
+import { endOfCanonical } from './canonical.ts';
 import * as cbor from '../format.ts';
 import { isContinuation, readCutWtf8, readUtf8, readWtf8 } from '../text.ts';
 
@@ -174,6 +175,15 @@ export class Reader {
     const bytes = this.byteString(this.content(cbor.BYTES));
     this.checkTextLength(bytes.length);
     return (this.repairsText ? readCutWtf8 : readWtf8)(bytes) ?? this.refuse('the text is not WTF-8');
+  }
+
+  /** Consumes the next item and returns a view of it, if `endOfCanonical` finds its end. */
+  canonicalItem(depth: number): Uint8Array | undefined {
+    const { bytes, offset } = this;
+    const end = endOfCanonical(bytes, offset, depth);
+    if (end === undefined) return undefined;
+    this.offset = end;
+    return bytes.subarray(offset, end);
   }
 
   protected endsTooEarly(): never {

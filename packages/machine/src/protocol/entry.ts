@@ -6,7 +6,7 @@
  */
 
 import { decodeValue } from '@gaios/codec';
-import { encodeOwn } from '@gaios/codec/internal';
+import { decodeExcept, encodeOwn } from '@gaios/codec/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { format1, format2 } from './entry-kinds.ts';
 import type { AnyRow, CommandEntry, CommandsEntry, Entry, Kind } from './entry-kinds.ts';
@@ -146,10 +146,11 @@ export const partsOf = (entry: Entry | undefined): readonly CommandsEntry[] => {
 /** Undefined if the bytes are no value. Any other error is this replica's own, and must not become a verdict. */
 export const decoded = (
   bytes: Uint8Array,
-  options?: { views: boolean },
+  options?: { views?: boolean; encodedField?: string | undefined },
 ): { readonly value: unknown } | undefined => {
   try {
-    return { value: decodeValue(bytes, options) };
+    const field = options?.encodedField;
+    return { value: field === undefined ? decodeValue(bytes, options) : decodeExcept(bytes, field) };
   } catch (error) {
     if (error instanceof GaiosError) return undefined;
     throw error;

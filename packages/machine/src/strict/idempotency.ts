@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { decodeValue, encodeValue, decodeArgument } from '@gaios/codec';
+import { encodeParsed } from '@gaios/codec/internal';
 import type { ErrorCode } from '@gaios/sm-base';
 import type { Caller } from '../protocol/callers.ts';
 import type { Idempotency } from '../protocol/entry-kinds.ts';
@@ -116,16 +117,23 @@ const find = (store: Store, { isPurged }: Header, id: string): Answer | undefine
 export const fingerprintOfCall = (name: string, input: Uint8Array): string =>
   createHash('sha256')
     .update(encodeValue(name))
-    .update(encodeValue(sorted(decodeArgument(input)), { exact: true, bytesMax: Infinity }))
+    .update(encodeParsed(sorted(decodeArgument(input)), { exact: true, bytesMax: Infinity }))
     .digest('base64')
     .slice(0, 22);
 
 const sorted = (value: unknown): unknown => {
+  if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(sorted);
   if (value instanceof Map) return new Map(Array.from(value, ([key, each]) => [key, sorted(each)]));
   if (Object.prototype.toString.call(value) !== '[object Object]') return value;
-  const entries = Object.entries(value as object).toSorted(([one], [other]) => (one < other ? -1 : 1));
-  return Object.fromEntries(entries.map(([key, each]) => [key, sorted(each)]));
+  const fields = value as Record<string, unknown>;
+  const keys = Object.keys(fields).toSorted();
+  // Assigning is faster, but it would call the setter of `__proto__`, or fail if the prototype is frozen.
+  if (keys.some((key) => key in Object.prototype))
+    return Object.fromEntries(keys.map((key) => [key, sorted(fields[key])]));
+  const copy: Record<string, unknown> = {};
+  for (const key of keys) copy[key] = sorted(fields[key]);
+  return copy;
 };
 
 const subjectOf = ({ caller }: KeyedCommand): string =>

@@ -9,8 +9,9 @@ import { Encoded } from '@gaios/codec/internal';
 /** Its length is its size in bytes. */
 export type Packed = string & { readonly '~packed': true };
 
+/** A handler gets the value as `Encoded` where `markEncodedField` allows that. */
 export const pack = (value: unknown): Packed => {
-  const { buffer, byteOffset, length } = encodePooled(value);
+  const { buffer, byteOffset, length } = value instanceof Encoded ? value.bytes : encodePooled(value);
   return Buffer.from(buffer, byteOffset, length).toString('latin1') as Packed;
 };
 
