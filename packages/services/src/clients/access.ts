@@ -82,7 +82,10 @@ export class Access {
     return this.#authenticate !== undefined && origin !== undefined && this.#origins.has(origin);
   }
 
-  /** Throws or rejects with UNAUTHENTICATED, or with UNAVAILABLE if `authenticate` cannot decide now. */
+  /**
+   * Returns a promise exactly if `authenticate` decides.
+   * Throws or rejects with UNAUTHENTICATED, or with UNAVAILABLE if `authenticate` cannot decide now.
+   */
   admit(peer: Peer, token: string | undefined): Admitted | Promise<Admitted> {
     const { certificate, address, origin } = peer;
     if (this.#isListed(token ?? '') ?? this.#authenticate === undefined)

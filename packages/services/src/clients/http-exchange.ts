@@ -1,11 +1,12 @@
 /** One HTTP request of a client and its response: reads and writes them within the bounds of the port. */
 
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { CallError } from '@gaios/machine/caller';
 import { failureToWire } from '@gaios/proto/client';
 import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
 import type { Buffers, Holder } from './buffers.ts';
 import { hasJustExpired } from './hooks.ts';
+import type { HttpConnection } from './http-connection.ts';
 import { BODY_BYTES_MAX, HELLO_MS, IDLE_MS } from './limits.ts';
 
 /** All other codes are 500. */
@@ -46,6 +47,9 @@ const STATUSES: Partial<Record<ErrorCode, number>> = {
 /** The HTTP statuses after which the same request may succeed later. */
 const PASSING_STATUSES = [429, 503, 504];
 
+/** A body of up to this size usually arrives with its headers, and is too small to count. */
+const SMALL_BODY_BYTES = 4_096;
+
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 /** An error without an outcome was thrown before anything was asked of a machine. */
@@ -58,19 +62,25 @@ const errorBody = (error: GaiosError): object => {
 export class HttpExchange implements Holder {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
+  readonly connection: HttpConnection;
+  /** The headers of the response. They are written together, since Node.js does more work for each `setHeader`. */
+  readonly headers: OutgoingHttpHeaders = {
+    'cache-control': 'no-store',
+    'x-content-type-options': 'nosniff',
+  };
   readonly #buffers: Buffers;
   readonly #clock: Pick<Clock, 'setTimer'>;
   #bodyBytes = 0;
-  #left: AbortController | undefined;
   isOver = false;
   /** Whether this is the first request of its connection. */
-  isNew = false;
+  readonly isNew: boolean;
   /** `authenticate` no longer returns the caller of this stream. */
   isRevoked = false;
 
   constructor(
     request: IncomingMessage,
     response: ServerResponse,
+    connection: HttpConnection,
     buffers: Buffers,
     clock: Pick<Clock, 'setTimer'>,
   ) {
@@ -78,19 +88,14 @@ export class HttpExchange implements Holder {
     this.response = response;
     this.#buffers = buffers;
     this.#clock = clock;
-    response.setHeader('cache-control', 'no-store');
-    response.setHeader('x-content-type-options', 'nosniff');
-    response.once('close', () => this.#forget());
+    this.connection = connection;
+    this.isNew = connection.latest === undefined;
+    response.on('close', () => this.#forget());
   }
 
   /** Known a moment before `isOver`. */
   get hasLeft(): boolean {
     return this.isOver || !this.request.socket.writable;
-  }
-
-  /** Aborts if the caller closes the connection from now on, before it has the answer. */
-  signal(): AbortSignal {
-    return (this.#left = new AbortController()).signal;
   }
 
   get bufferedBytes(): number {
@@ -106,9 +111,30 @@ export class HttpExchange implements Holder {
   /** Rejects with VALUE_TOO_LARGE, or INVALID_ARGUMENT if it is cut off, late or no UTF-8. */
   async body(): Promise<string> {
     const { request } = this;
-    const chunks: Buffer[] = [];
     // The client may have left while it was being authenticated, and no event would tell of that any more.
     if (this.isOver) throw new GaiosError('INVALID_ARGUMENT', 'the request body is incomplete');
+    const length = Number(request.headers['content-length']);
+    const hasArrived = length <= SMALL_BODY_BYTES && request.readableLength === length;
+    const bytes = hasArrived ? this.#takeBody() : await this.#receiveBody();
+    try {
+      return UTF8.decode(bytes);
+    } catch {
+      throw new GaiosError('INVALID_ARGUMENT', 'the request body is not valid UTF-8');
+    }
+  }
+
+  /** Reads a body that has arrived whole, which needs no listener and no timer. */
+  #takeBody(): Buffer | undefined {
+    const { request } = this;
+    // Without a size, Node.js 26 returns only the first chunk.
+    const bytes = request.read(request.readableLength) as Buffer | null;
+    request.resume();
+    return bytes ?? undefined;
+  }
+
+  async #receiveBody(): Promise<Buffer | undefined> {
+    const { request } = this;
+    const chunks: Buffer[] = [];
     await new Promise<void>((resolve, reject) => {
       const refuse = (code: ErrorCode, detail: string): void => {
         request.off('data', take);
@@ -133,16 +159,14 @@ export class HttpExchange implements Holder {
         if (!request.complete) cutOff();
       });
     });
-    try {
-      return UTF8.decode(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
-    } catch {
-      throw new GaiosError('INVALID_ARGUMENT', 'the request body is not valid UTF-8');
-    }
+    return chunks.length === 1 ? chunks[0] : Buffer.concat(chunks);
   }
 
   answer(status: number, body: object): void {
     const text = `${JSON.stringify(body)}\n`;
-    const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) };
+    const { headers } = this;
+    headers['content-type'] = 'application/json';
+    headers['content-length'] = Buffer.byteLength(text);
     this.response.writeHead(status, headers);
     this.#end(text);
   }
@@ -154,7 +178,11 @@ export class HttpExchange implements Holder {
 
   beginEvents(): void {
     if (!this.response.headersSent)
-      this.response.writeHead(200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
+      this.response.writeHead(200, {
+        ...this.headers,
+        'content-type': 'text/event-stream',
+        'x-accel-buffering': 'no',
+      });
   }
 
   fail(error: GaiosError, status = STATUSES[error.code] ?? 500): void {
@@ -165,20 +193,20 @@ export class HttpExchange implements Holder {
     // Not `error`, which is the name of an EventSource's own event.
     if (response.headersSent)
       return this.#end(`event: failure\ndata: ${JSON.stringify(errorBody(error))}\n\n`);
-    if (status === 401) response.setHeader('www-authenticate', 'Bearer');
+    if (status === 401) this.headers['www-authenticate'] = 'Bearer';
     // curl --retry and many proxies repeat after a 503 or 504.
     this.answer(error.outcome === 'unknown' || error.outcome === 'executed' ? 500 : status, errorBody(error));
   }
 
   #forget(): void {
     this.isOver = true;
-    if (!this.response.writableEnded) this.#left?.abort('the connection was closed');
+    if (!this.response.writableEnded) this.connection.left.abort('the connection was closed');
     this.#buffers.forget(this);
   }
 
   #end(text: string): void {
     this.response.end(text);
-    void this.#drained();
+    if (this.response.writableLength > 0) void this.#drained();
   }
 
   /** Resolves when the client has read what was written, or is gone. One that reads nothing is disconnected. */

@@ -62,6 +62,23 @@ const integer = (name: string, text: string, least: number, most: number): numbe
 export const tokenInQuery = (url: string): string | undefined =>
   new URLSearchParams(/\?.*/.exec(url)?.[0]).get('access_token')?.trim() || undefined;
 
+/** If a parameter is repeated, the last one counts. @throws GaiosError INVALID_ARGUMENT */
+const parametersOf = (search: string | undefined): Partial<Record<string, string>> => {
+  const parameters: Record<string, string> = {};
+  if (search === undefined) return parameters;
+  // `URLSearchParams` would replace what is not UTF-8, and so change a key or an argument.
+  for (const escapes of search.match(/(?:%[\da-f]{2})+/gi) ?? []) decoded('query', escapes);
+  for (const [name, value] of new URLSearchParams(search)) {
+    // A misspelt group must not mean group 0.
+    if (!PARAMETERS.includes(name))
+      throw invalid(
+        `"${printable(name.slice(0, 80))}" is not a known parameter; the parameters are ${PARAMETERS.join(', ')}`,
+      );
+    parameters[name] = value;
+  }
+  return parameters;
+};
+
 /** Rejects with UNKNOWN_NAME, INVALID_ARGUMENT, and as `MachineList.smIdOf` does. */
 export const targetOf = async (
   url: string,
@@ -76,18 +93,9 @@ export const targetOf = async (
       'UNKNOWN_NAME',
       'this is the Gaios client port, which serves /machines, /machines/<machine>/<name> and /openapi.json',
     );
-  // `URLSearchParams` would replace what is not UTF-8, and so change a key or an argument.
-  for (const [escapes] of search?.matchAll(/(?:%[\da-f]{2})+/gi) ?? []) decoded('query', escapes);
-  const query = new URLSearchParams(search);
-  // A misspelt group must not mean group 0.
-  const unknown = [...query.keys()].find((each) => !PARAMETERS.includes(each));
-  if (unknown !== undefined)
-    throw invalid(
-      `"${printable(unknown.slice(0, 80))}" is not a known parameter; the parameters are ${PARAMETERS.join(', ')}`,
-    );
-  const { groupIdx, key, groups: count, timeoutMs, argument, after, minVersion } = Object.fromEntries(query);
+  const query = parametersOf(search);
+  const { groupIdx, key, groups: count, slot: slotText, timeoutMs, argument, after, minVersion } = query;
   const hasKey = key !== undefined;
-  const slotText = query.get('slot') ?? undefined;
   const limitMs =
     timeoutMs === undefined ? defaultTimeoutMs : integer('timeoutMs', timeoutMs, 1, ATTEMPT_MS_MAX);
   const named = hasKey ? undefined : integer('groupIdx', groupIdx ?? '0', 0, 65_535);
@@ -121,12 +129,12 @@ export const targetOf = async (
     isLive: live !== undefined,
     groups,
     confirmedBy: declared === undefined ? 0 : group,
-    hasToken: query.has('access_token'),
+    hasToken: query['access_token'] !== undefined,
     timeoutMs: limitMs,
     argument,
     after,
-    consistency: query.get('consistency') ?? undefined,
-    seen: query.get('seen') ?? undefined,
+    consistency: query['consistency'],
+    seen: query['seen'],
     minVersion:
       minVersion === undefined ? undefined : integer('minVersion', minVersion, 1, Number.MAX_SAFE_INTEGER),
   };
@@ -144,6 +152,7 @@ export const nearbyOf = (
   const [level, ms] = /^(?:linearizable|lease|local|bounded\((\d+)\))$/.exec(consistency) ?? [];
   if (level === undefined)
     throw invalid('consistency must be linearizable, local, or bounded(ms) as in bounded(500)');
+  if (level === 'linearizable' && seen === undefined) return undefined;
   const position = /^(\d+)\.(\d+)\.(\d+)$/.exec(seen || `${groupIdx}.0.0`);
   if (position === null) throw invalid('seen must be the header Gaios-Position of an earlier response');
   const [seenIn, gid = 0, instanceId = 0] = position.slice(1).map(Number);
@@ -153,7 +162,7 @@ export const nearbyOf = (
 
 const decoded = (what: string, text: string): string => {
   try {
-    return decodeURIComponent(text);
+    return text.includes('%') ? decodeURIComponent(text) : text;
   } catch {
     throw invalid(`the ${what} is not percent-encoded UTF-8`);
   }

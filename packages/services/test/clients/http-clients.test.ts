@@ -1,10 +1,10 @@
 /** HTTP as real clients and proxies speak it. */
 
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
+import { getEventListeners, once } from 'node:events';
 import { Agent, createServer, request, type IncomingMessage } from 'node:http';
 import { connect as dial } from 'node:net';
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
 import { connect } from '../../../client/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
@@ -189,4 +189,58 @@ test('a busy port drops the call of a connection that was closed before it was a
   letGo(true);
   await slow;
   expect((await ask('entries')).text).toBe('{"result":["new","slow"]}');
+});
+
+describe('the requests of one connection', () => {
+  const [FIRST, SECOND] = ['a'.repeat(32), 'b'.repeat(32)];
+  const bearer = (token, more = {}) => ({ authorization: `Bearer ${token}`, ...more });
+  const serveWith = (clients) =>
+    serve(false, { clients: { address: '127.0.0.1:0', path: '/gaios', ...clients } });
+
+  test('are each judged by their own token and origin', async () => {
+    const seen = [];
+    const authorize = ({ identity }) => (seen.push([identity.token, identity.origin]), true);
+    const origin = 'https://page.example';
+    const { ask } = await serveWith({ token: [FIRST, SECOND], origins: [origin], authorize });
+    const sent = [FIRST, FIRST, 'c'.repeat(32), `${FIRST}a`, SECOND].map((token) => bearer(token));
+    const answers = [];
+    for (const headers of [
+      ...sent,
+      {},
+      bearer(SECOND, { origin }),
+      bearer(SECOND, { origin: 'https://other.example' }),
+    ])
+      answers.push(await ask('entries', undefined, headers));
+    expect(answers.map(({ status }) => status)).toEqual([200, 200, 401, 401, 200, 401, 200, 403]);
+    expect(answers.slice(1).every(({ isReused }) => isReused)).toBe(true);
+    expect(seen).toEqual([
+      [FIRST, undefined],
+      [FIRST, undefined],
+      [SECOND, undefined],
+      [SECOND, origin],
+    ]);
+    for (const { headers } of answers) expect(headers['cache-control']).toBe('no-store');
+  });
+
+  test.each([
+    ['revoked', undefined],
+    ['expired', { subject: 'ann', expiresMs: 1e12 }],
+  ])('are refused as soon as their token is %s', async (_, later) => {
+    let answer = { subject: 'ann' };
+    const { ask } = await serveWith({ token: FIRST, authenticate: () => answer });
+    expect((await ask('entries', undefined, bearer(SECOND))).status).toBe(200);
+    answer = later;
+    expect(await ask('entries', undefined, bearer(SECOND))).toMatchObject({ status: 401, isReused: true });
+  });
+
+  test('leave no listener on the signal that they share', async () => {
+    const { ask } = await serve(false);
+    const added = jest.spyOn(AbortSignal.prototype, 'addEventListener');
+    for (const at of upTo(5))
+      expect([(await ask('append', `"${at}"`)).status, (await ask('entries')).status]).toEqual([200, 200]);
+    const signals = added.mock.contexts;
+    added.mockRestore();
+    expect(signals.length).toBeGreaterThan(new Set(signals).size);
+    expect(signals.flatMap((signal) => getEventListeners(signal, 'abort'))).toEqual([]);
+  });
 });
