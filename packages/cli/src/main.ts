@@ -3,6 +3,7 @@
 
 import { unquotedVariables } from '@gaios/sm-base/internal';
 import { loadCommands } from './commands.ts';
+import { enableCompileCache } from './compile-cache.ts';
 import { exitCodes } from './failure.ts';
 import { processIo } from './io.ts';
 import { enableTypeScript } from './module/typescript.ts';
@@ -12,6 +13,8 @@ import { run } from './program.ts';
 const io = processIo();
 // In the process itself, since the AWS SDK reads its variables there.
 Object.assign(process.env, unquotedVariables(process.env));
+
+enableCompileCache(process.env);
 
 const argv = process.argv.slice(2);
 // The hooks for the user's modules would slow down the loading of Gaios itself.

@@ -3,7 +3,7 @@
  * safe. The real client (connection.ts) cannot do this job: only HTTP has the names and schemas of machines.
  */
 
-import { request as httpRequest, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,6 +11,7 @@ import { printable } from '@gaios/sm-base';
 import { asksForTls, meansNoTls } from '@gaios/sm-base/internal';
 import { bearer } from '../credential-files.ts';
 import { CliError } from '../failure.ts';
+import { httpRequest } from '../http.ts';
 import { isRemote, refusesPlainText } from '../plain-text.ts';
 
 export interface PortsParts {
