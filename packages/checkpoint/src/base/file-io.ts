@@ -53,8 +53,12 @@ export const writeFile = (files: FileSystem, path: string, bytes: Uint8Array): P
   });
 
 /** Reads a file in pieces from the start. A piece is valid until the next one is requested. */
-export async function* piecesOf(file: OpenFile, size: number): AsyncGenerator<Uint8Array> {
-  const buffer = new Uint8Array(Math.min(size, COPY_BYTES));
+export async function* piecesOf(
+  file: OpenFile,
+  size: number,
+  pieceBytes: number = COPY_BYTES,
+): AsyncGenerator<Uint8Array> {
+  const buffer = new Uint8Array(Math.min(size, pieceBytes));
   for (let at = 0; at < size; at += buffer.length) {
     const piece = buffer.subarray(0, Math.min(buffer.length, size - at));
     await readExactly(file, piece, at);
