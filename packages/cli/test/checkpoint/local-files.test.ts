@@ -4,9 +4,13 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { folderIdOf } from '@gaios/backups/internal';
 import { machineFolder } from '@gaios/checkpoint';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
+import { gaios } from '@gaios/test-harness/command';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { SnapshotStateMachine } from 'gaios';
 import { KEEP_ALIVE, LocalFiles, localFolderOf } from '../../src/checkpoint/local-files.ts';
 
 const MIB = 2 ** 20;
@@ -26,7 +30,10 @@ beforeEach(() => {
   mkdirSync(pathOf(''), { recursive: true });
   for (const [name, bytes] of Object.entries(contents)) writeFileSync(pathOf(name), bytes);
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(async () => {
+  await closeAll();
+  rmSync(root, { recursive: true });
+});
 
 /** Resolves with the number of bytes that were taken from the download. Each piece takes `pieceMs`. */
 const copy = async ({ pieceMs = 0, isBroken = false } = {}) => {
@@ -79,4 +86,22 @@ test("another replica's folder at the same path is not taken for the node's", as
   expect(await localFolderOf({ 'content-length': String(all.length) })).toBeUndefined();
   rmSync(folder, { recursive: true });
   expect(await localFolderOf(headers)).toBeUndefined();
+});
+
+test('gaios backup reads the files of a real node from the disk', async () => {
+  class Blob extends SnapshotStateMachine {
+    smId = 1;
+    execute() {}
+    beginSnapshot = () => ({ bytes: Readable.from([all]), abort: () => {} });
+    loadSnapshot = async (bytes) => void (await Readable.from(bytes).toArray());
+  }
+  const secret = 'a secret of more than sixteen bytes';
+  const node = await runAlone({ stateMachines: () => [new Blob()], secret });
+  await node.propose(0, Uint8Array.of(1), 1);
+  writeFileSync(join(root, 'secret'), secret, { mode: 0o600 });
+  const env = { GAIOS_ADMIN: node.adminAddress, GAIOS_SECRET_FILE: join(root, 'secret') };
+  const read = jest.spyOn(LocalFiles.prototype, 'read');
+  expect(await gaios(['backup', '--to', join(root, 'backup')], { env })).toMatchObject({ code: 0 });
+  expect(Math.max(...read.mock.calls.map(([{ size }]) => size))).toBeGreaterThanOrEqual(all.length);
+  expect(await gaios(['checkpoint', 'verify', join(root, 'backup')])).toMatchObject({ code: 0 });
 });
