@@ -3,13 +3,13 @@
 import { bareInterfaces, type Serve } from './bare.ts';
 import { throughEach, type Call } from './interfaces.ts';
 import type { Row, Work } from './row.ts';
-import { inFlight, listOf, type Scene } from './scene.ts';
+import { inFlight, listOf, warmUp, type Scene } from './scene.ts';
 
 type Via = keyof typeof bareInterfaces;
 
 export interface Target {
   readonly call: Call;
-  /** Gets the result of each call. */
+  /** Gets the result of each call, also of the warm-up, in the order of their ends. */
   check(results: readonly unknown[]): unknown;
 }
 
@@ -32,23 +32,26 @@ export interface Calls<V extends Via> {
 
 const LARGE_CALLS = 3;
 
+type Drawn = readonly [argument: unknown, idempotencyKey: string | undefined];
+
 export const callRows = <V extends Via>(calls: Calls<V>): Row[] =>
   throughEach(calls.sizes, (via) => {
     const { id, member, itemOfCall, callers = itemOfCall === undefined ? 50 : 1, bare } = calls;
-    const workOf = (scene: Scene, target: Target): Work => {
+    const workOf = async (scene: Scene, target: Target): Promise<Work> => {
+      const results: unknown[] = [];
+      const draw = (): Drawn => [
+        calls.argumentOf(scene),
+        calls.hasIdempotencyKeys === true ? scene.text(24) : undefined,
+      ];
+      const call = async ([argument, key]: Drawn): Promise<unknown> =>
+        results.push(await target.call(member, argument, key));
       // The command starts a process for each call, so only the state grows with its size.
       const count = via === 'command' ? 1 : itemOfCall === undefined ? scene.size : LARGE_CALLS;
-      const given = listOf(count, () => calls.argumentOf(scene));
-      const keys = calls.hasIdempotencyKeys === true ? listOf(count, () => scene.text(24)) : [];
-      const results: unknown[] = [];
+      const drawn = listOf(count, draw);
+      if (itemOfCall === undefined) await warmUp(scene, via, callers, () => call(draw()));
       return {
         items: itemOfCall === undefined ? count : count * scene.size,
-        run: () =>
-          inFlight(
-            count,
-            callers,
-            async (at) => (results[at] = await target.call(member, given[at], keys[at])),
-          ),
+        run: () => inFlight(count, callers, (at) => call(drawn[at]!)),
         check: () => target.check(results),
       };
     };

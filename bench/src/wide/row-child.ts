@@ -19,13 +19,24 @@ export interface Order {
   readonly parentFolder: string;
 }
 
+/** V8 compiles most of a call's path in the first sample. It drops some of that code with each node, so later samples warm up, too. */
+const WARM_MS = { first: 2_000, later: 300 };
+
 const measure = async (order: Order): Promise<Measured> => {
   const { file, id, rounds, lastRoundMs, quick, seed, peers, parentFolder } = order;
   const row = (await rowsOf(file)).find((each) => each.id === id)!;
   const baseline = row.baselines.find(({ needs = [] }) => needs.every((peer) => peer in peers));
   const size = quick ? Math.ceil(row.size / FACTOR) : row.size;
-  const sample = (prepare: Prepare, factor: number, round: number): Promise<Sample> =>
-    takeSample(prepare, { size: size * factor, seed: `${seed}/${round}`, peers, parentFolder });
+  const sample = (prepare: Prepare, factor: number, round: number): Promise<Sample> => {
+    const warmMs = quick ? 0 : round < 0 ? WARM_MS.first : WARM_MS.later;
+    return takeSample(prepare, {
+      size: size * factor,
+      seed: `${seed}/${round}`,
+      warmMs,
+      peers,
+      parentFolder,
+    });
+  };
   const [usual, large, theirs]: [Sample[], Sample[], Sample[]] = [[], [], []];
   if (!quick) await sample(row.prepare, 1, -1);
   for (let round = 0; round < rounds && (round === 0 || Date.now() < lastRoundMs); round++) {

@@ -13,6 +13,8 @@ export interface Setting {
   readonly size: number;
   /** Scenes with the same seed draw the same inputs. */
   readonly seed: string;
+  /** For how long a row of calls makes calls before it is timed. */
+  readonly warmMs: number;
   readonly peers: Peers;
   readonly parentFolder: string;
 }
@@ -22,14 +24,16 @@ const keptFolders = new Map<string, string>();
 
 export class Scene {
   readonly size: number;
+  readonly warmMs: number;
   readonly peers: Peers;
   readonly #folder: string;
   readonly #cleanUps: (() => unknown)[] = [];
   readonly #pids: number[] = [];
   #random: number;
 
-  constructor({ size, seed, peers, parentFolder }: Setting) {
+  constructor({ size, seed, warmMs, peers, parentFolder }: Setting) {
     this.size = size;
+    this.warmMs = warmMs;
     this.peers = peers;
     this.#folder = makeFolder(parentFolder);
     this.#random = createHash('sha256').update(seed).digest().readInt32LE() || 1;
@@ -109,6 +113,28 @@ export const inFlight = async (
     while (next < count) await call(next++, caller);
   };
   await Promise.all(Array.from({ length: callers }, loop));
+};
+
+/** The calls of each caller between two looks at the clock. */
+const WARM_CALLS_EACH = 10;
+/** On a fast computer, more could fill a queue, or a group's table of idempotency keys or request ids. */
+const WARM_CALLS_MAX = 50_000;
+
+/**
+ * Makes calls for `scene.warmMs`, and resolves with their number. The command starts a process for each call, so it never
+ * gets warm.
+ */
+export const warmUp = async (
+  scene: Scene,
+  via: string,
+  callers: number,
+  call: () => unknown,
+): Promise<number> => {
+  const endMs = performance.now() + (via === 'command' ? 0 : scene.warmMs);
+  let count = 0;
+  for (; performance.now() < endMs && count < WARM_CALLS_MAX; count += WARM_CALLS_EACH * callers)
+    await inFlight(WARM_CALLS_EACH * callers, callers, call);
+  return count;
 };
 
 export const listOf = <T>(length: number, make: (at: number) => T): T[] =>

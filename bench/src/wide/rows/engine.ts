@@ -4,12 +4,14 @@ import { deepEqual, equal } from 'node:assert/strict';
 import { join } from 'node:path';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import type { QueryContext, StateMachineHandle } from 'gaios/engine';
+import { Child } from '../../harness/child.ts';
+import { freePorts } from '../../harness/work-dir.ts';
 import { syncedDatabase, syncedLog } from '../bare.ts';
 import { callRows, type Calls } from '../calls.ts';
 import { interfaces, type Call } from '../interfaces.ts';
 import { TALLY, Tally } from '../machines/tally.ts';
-import { clientOf, startNode, startNodes, type Options, type Served } from '../nodes.ts';
-import type { Row } from '../row.ts';
+import { clientOf, startNode, startNodes, TIMEOUT_MS, type Options, type Served } from '../nodes.ts';
+import type { Prepare, Row } from '../row.ts';
 import { listOf, type Scene } from '../scene.ts';
 
 const TABLE = 'CREATE TABLE texts (id INTEGER PRIMARY KEY, text BLOB) STRICT';
@@ -144,6 +146,29 @@ const reads = (start: Start): Feature => ({
   bare: { name: 'a function', open: () => () => 1 },
 });
 
+/** The first proposals of a new process. Its node and its callers are those of the meter, so it does not sync. */
+const inNewProcess =
+  (warmUps: number): Prepare =>
+  async (scene) => {
+    const child = new Child(new URL('../../meter/node-child.js', import.meta.url), 'node');
+    scene.adopt({ pids: [child.pid], stop: () => child.stop() });
+    const [port] = await freePorts(1);
+    await child.ask('start', { machines: 'bytes', folder: scene.path(), port }, TIMEOUT_MS);
+    const propose = (calls: number): Promise<unknown> =>
+      child.ask('turn', { work: 'propose', callers: 50, calls }, TIMEOUT_MS);
+    await propose(warmUps * scene.size);
+    // A turn fails if one of its proposals does.
+    return { run: () => propose(scene.size), check: () => {} };
+  };
+
+const cold: Row = {
+  id: 'propose/cold/process',
+  item: 'call',
+  size: 1_000,
+  prepare: inNewProcess(0),
+  baselines: [{ name: 'the same, warm', prepare: inNewProcess(10) }],
+};
+
 const served = { node: 2_000, handle: 1_000, client: 600, http: 300 };
 
 export const rows: Row[] = [
@@ -170,6 +195,7 @@ export const rows: Row[] = [
     sizes: { node: 1_000 },
   }),
   callRows({ ...proposals(overTls), id: 'propose/tls', bare: threeLogs, sizes: { node: 1_000 } }),
+  cold,
   callRows({ ...reads(alone), id: 'read', sizes: served }),
   callRows({ ...reads(among('follower')), id: 'read/follower', sizes: { node: 2_000 } }),
 ].flat();

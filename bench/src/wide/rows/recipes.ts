@@ -19,7 +19,7 @@ import { bare, bareInterfaces, syncedLog } from '../bare.ts';
 import { interfaces, throughEach, type Call } from '../interfaces.ts';
 import { clientOf, startNode, type Served } from '../nodes.ts';
 import type { Baseline, Row, Work } from '../row.ts';
-import { inFlight, type Scene } from '../scene.ts';
+import { inFlight, warmUp, type Scene } from '../scene.ts';
 
 type Via = keyof typeof interfaces;
 
@@ -60,6 +60,7 @@ const bareCalls = (via: Via, { callers = CALLERS[via], writes = true } = {}): Ba
   bare(`${writes ? 'synced file' : 'echo'}${bareInterfaces[via].suffix}`, async (scene) => {
     const call = await bareInterfaces[via].open(scene, writes ? syncedLog(scene) : (text: string) => text);
     const texts = textsOf(scene, 100);
+    await warmUp(scene, via, callers, () => call('', texts[0]));
     return () => inFlight(scene.size, callers, (at) => call('', texts[at]));
   });
 
@@ -96,11 +97,12 @@ const keysIn = (redis: RedisClient): Keys => ({
   get: (key) => redis.call('GET', key),
 });
 
-const setting = (scene: Scene, via: Via, keys: Keys, count: () => Promise<unknown>): Work => {
+const setting = async (scene: Scene, via: Via, keys: Keys, count: () => Promise<unknown>): Promise<Work> => {
   const [names, values] = [textsOf(scene, 16), textsOf(scene, 100)];
+  const warm = await warmUp(scene, via, CALLERS[via], () => keys.set(scene.text(16), values[0]!));
   return {
     run: () => inFlight(scene.size, CALLERS[via], (at) => keys.set(names[at]!, values[at]!)),
-    check: async () => equal(await count(), scene.size),
+    check: async () => equal(await count(), warm + scene.size),
   };
 };
 
@@ -114,6 +116,7 @@ const settingKeys = async (scene: Scene, via: Via): Promise<Work> => {
 const getting = async (scene: Scene, via: Via, filler: Keys, keys: Keys): Promise<Work> => {
   const [names, values] = [textsOf(scene, 16), textsOf(scene, 100)];
   await inFlight(scene.size, 200, (at) => filler.set(names[at]!, values[at]!));
+  await warmUp(scene, via, CALLERS[via], () => keys.get(names[0]!));
   let right = 0;
   const get = async (at: number): Promise<void> => {
     if ((await keys.get(names[at]!)) === values[at]) right++;
@@ -149,16 +152,17 @@ const mapRows = [
 
 // Queues
 
-const adding = (
+const adding = async (
   scene: Scene,
   via: Via,
   add: (body: string) => unknown,
   count: () => Promise<unknown>,
-): Work => {
+): Promise<Work> => {
   const bodies = textsOf(scene, 100);
+  const warm = await warmUp(scene, via, CALLERS[via], () => add(bodies[0]!));
   return {
     run: () => inFlight(scene.size, CALLERS[via], (at) => add(bodies[at]!)),
-    check: async () => equal(await count(), scene.size),
+    check: async () => equal(await count(), warm + scene.size),
   };
 };
 
@@ -285,6 +289,7 @@ const lockRows = [
       const locks = new Locks(await callerOf(scene, served, via));
       await locks.usage();
       const names = textsOf(scene, 16);
+      await warmUp(scene, via, CALLERS[via], async () => (await locks.acquire(scene.text(16))).release());
       let held = 0;
       const hold = async (at: number): Promise<void> => {
         if (via === 'command') await scene.gaios(['lock', names[at]!, '--', 'true'], served.variables);
