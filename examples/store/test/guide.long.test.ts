@@ -49,7 +49,7 @@ test.each([
       cwd: folder,
       timeout: 100_000,
     }).catch((error: { stdout: string }) => error);
-    expect(stdout).toMatch(/# pass [1-9]\d\n# fail 0\n# cancelled 0\n/);
+    expect(stdout).toMatch(/# pass (?:[7-9]|1\d)\n# fail 0\n# cancelled 0\n/);
   },
   120_000,
 );

@@ -197,6 +197,56 @@ test('a failure is not hidden by a closing that fails, too, and everything is cl
   );
 });
 
+describe('a check that does not apply is skipped', () => {
+  const BATCHES = 'gives the same results and state in batches as one by one';
+  const describeAtOnce = (_name, body) => body();
+
+  test.each(['argument', 'this'])('by a framework that passes the test as %s', async (how) => {
+    const skipped = async (make: () => StateMachine) => {
+      const [bodies, reasons] = [new Map(), {}];
+      stateMachineConformance(
+        'x',
+        { describe: describeAtOnce, it: (title, body) => void bodies.set(title, body) },
+        fixtureOf(make),
+      );
+      for (const [title, body] of bodies) {
+        const running = { skip: (reason) => (reasons[title] = reason) };
+        await (how === 'this' ? body.call(running) : body(running));
+      }
+      return reasons;
+    };
+    const ofTally = await skipped(() => new Tally());
+    expect(ofTally[BATCHES]).toBe('the class has no executeBatch');
+    expect(Object.keys(ofTally)).toHaveLength(8);
+    expect(Object.keys(await skipped(() => new Ledger()))).toEqual([
+      'makes a snapshot from which another machine can continue',
+      'executes and answers queries while it gives a checkpoint',
+      'continues after it was closed and opened again',
+      'is empty after its group was set aside or removed',
+    ]);
+  });
+
+  test('before it begins in Jest, unless `make` cannot give an object then', async () => {
+    const skippedFor = (make, dispose = () => {}) => {
+      const titles = [];
+      const declare = Object.assign(() => {}, { failing: it.failing, skip: (title) => titles.push(title) });
+      stateMachineConformance(
+        'x',
+        { describe: describeAtOnce, it: declare },
+        { ...fixtureOf(make), dispose },
+      );
+      return titles;
+    };
+    let titles;
+    const disposed = new Promise((resolve) => (titles = skippedFor(() => new Tally(), resolve)));
+    expect(titles).toHaveLength(8);
+    expect(titles).toContain(`${BATCHES} (the class has no executeBatch)`);
+    expect(await disposed).toBeInstanceOf(Tally);
+    expect(skippedFor(() => Promise.reject(new Error('not yet')))).toEqual([]);
+    expect(skippedFor(() => JSON.parse('not yet'))).toEqual([]);
+  });
+});
+
 describe('the suite finds', () => {
   test.each<readonly [string, string, () => StateMachine]>([
     [

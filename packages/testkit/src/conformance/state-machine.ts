@@ -3,7 +3,7 @@
  *
  *   stateMachineConformance('bank', { describe, it }, { make: () => new Bank(), operations, queries });
  *
- * Optional features (batches, hashes, checkpoints, opening and closing) are tested only if the machine has them.
+ * Optional features (batches, hashes, checkpoints, opening and closing) are tested only if the machine has them. The other checks show as skipped.
  */
 
 import assert from 'node:assert/strict';
@@ -16,12 +16,14 @@ import {
   isSnapshotMachine,
   OPEN_GROUP,
   RESERVED_SM_ID,
+  SnapshotStateMachine,
+  StateMachine,
   type ExecuteContext,
-  type StateMachine,
 } from '@gaios/sm-base';
 import { checkLoadResult, versionOf, whileReadable } from '@gaios/sm-base/internal';
 import { checkDeterminism, contextFor } from './determinism.ts';
 import { inTurn } from './in-turn.ts';
+import { declareChecks, type Check } from './skipping.ts';
 import type { TestFramework } from './storage.ts';
 
 export interface StateMachineFixture {
@@ -60,7 +62,28 @@ const checkFixture = (fixture: StateMachineFixture): void => {
 const GROUP = 0;
 const BATCH_SIZES = [2, 3, 7];
 
-type Body = (suite: Suite) => Promise<void>;
+/** Resolves with the reason if the check has turned out not to apply. */
+type Body = (suite: Suite) => Promise<string | void>;
+
+type WhyNot = NonNullable<Check['whyNot']>;
+
+const IN_MEMORY = 'the class stores no state of its own';
+const NO_FILES = 'the class has given no checkpoint in files';
+
+const needs =
+  (name: string, key: PropertyKey = name): WhyNot =>
+  (machine) =>
+    Reflect.get(machine, key) === undefined ? `the class has no ${name}` : undefined;
+
+/** The two base classes report a position only for a state that was loaded. */
+const needsPosition: WhyNot = (machine) =>
+  [StateMachine, SnapshotStateMachine].some(
+    ({ prototype }) => machine.getCheckpointInstanceId === prototype.getCheckpointInstanceId,
+  )
+    ? IN_MEMORY
+    : undefined;
+
+const needsStore: WhyNot = (machine) => needs('OPEN_GROUP', OPEN_GROUP)(machine) ?? needsPosition(machine);
 
 export function stateMachineConformance(
   name: string,
@@ -68,29 +91,75 @@ export function stateMachineConformance(
   fixture: StateMachineFixture,
 ): void {
   checkFixture(fixture);
-  const test = (title: string, body: Body): void =>
-    framework.it(title, async () => {
+  const check = (title: string, body: Body, whyNot?: WhyNot): Check => ({
+    title,
+    whyNot,
+    run: async () => {
       const suite = new Suite(fixture);
-      await inTurn([() => body(suite), () => suite.dispose()]);
-    });
-  framework.describe(`state machine conformance: ${name}`, () => {
-    test('has a valid id, which is the same for every instance', hasAnId);
-    test('depends only on state, value and context', async () => {
+      let reason: string | undefined;
+      const run = async (): Promise<void> => {
+        reason = whyNot?.(await suite.make()) ?? ((await body(suite)) as string | undefined);
+      };
+      await inTurn([run, () => suite.dispose()]);
+      return reason;
+    },
+  });
+  const checks = [
+    check('has a valid id, which is the same for every instance', hasAnId),
+    check('depends only on state, value and context', async () => {
       assert.ok(fixture.operations.length > 0, 'the fixture has no operations');
       await checkDeterminism(() => fixture.make(), fixture.operations);
-    });
-    test('gives the same results and state in batches as one by one', batchesAreAlike);
-    test('replays to the same results and the same state', replayIsAlike);
-    test('returns plain data', resultsArePlain);
-    test('answers queries without changing anything', queriesChangeNothing);
-    test('builds a checkpoint by replay without touching the active state', checkpointReplayIsApart);
-    test('makes a checkpoint from which another machine can continue', checkpointIsComplete);
-    test('makes a snapshot from which another machine can continue', snapshotIsComplete);
-    test('continues after an instance that was executed only in part', instanceInPart);
-    test('executes and answers queries while it gives a checkpoint', worksDuringCheckpoint);
-    test('continues after it was closed and opened again', reopens);
-    test('is empty after its group was set aside or removed', leavesNothing);
-  });
+    }),
+    check(
+      'gives the same results and state in batches as one by one',
+      batchesAreAlike,
+      needs('executeBatch'),
+    ),
+    check('replays to the same results and the same state', replayIsAlike),
+    check(
+      'returns plain data',
+      resultsArePlain,
+      fixture.requestIds === false ? () => 'the fixture has `requestIds: false`' : undefined,
+    ),
+    check(
+      'answers queries without changing anything',
+      looksChangeNothing,
+      (machine) =>
+        needs('query')(machine) ?? (fixture.queries?.length ? undefined : 'the fixture has no queries'),
+    ),
+    check(
+      'hashes its state without changing anything',
+      (suite) => looksChangeNothing(suite, []),
+      needs('stateHash'),
+    ),
+    check(
+      'builds a checkpoint by replay without touching the active state',
+      checkpointReplayIsApart,
+      (machine) => needs('executeBatchForCheckpoint')(machine) && needs('executeForCheckpoint')(machine),
+    ),
+    check(
+      'makes a checkpoint from which another machine can continue',
+      checkpointIsComplete,
+      needs('getCheckpointState'),
+    ),
+    check('makes a snapshot from which another machine can continue', snapshotIsComplete, (machine) =>
+      isSnapshotMachine(machine) ? undefined : 'the class is no SnapshotStateMachine',
+    ),
+    check('continues after an instance that was executed only in part', instanceInPart, needsPosition),
+    // A replay for checkpoints stands still meanwhile.
+    check('executes and answers queries while it gives a checkpoint', worksDuringCheckpoint, (machine) =>
+      'executeForCheckpoint' in machine
+        ? 'the class builds its checkpoints by replay'
+        : needs('getCheckpointState')(machine),
+    ),
+    check('continues after it was closed and opened again', reopens, needsStore),
+    check(
+      'is empty after its group was set aside or removed',
+      leavesNothing,
+      (machine) => needsStore(machine) ?? (needs('setAsideGroup')(machine) && needs('removeGroup')(machine)),
+    ),
+  ];
+  framework.describe(`state machine conformance: ${name}`, () => declareChecks(framework, fixture, checks));
 }
 
 class Suite {
@@ -164,7 +233,10 @@ const received = async (call: () => unknown): Promise<unknown> => {
   return copyOfResult(await call());
 };
 
-const lookAt = async (machine: StateMachine, fixture: StateMachineFixture): Promise<Look> => {
+const lookAt = async (
+  machine: StateMachine,
+  fixture: Pick<StateMachineFixture, 'operations' | 'queries'>,
+): Promise<Look> => {
   const answers: unknown[] = [];
   const at = { groupIdx: GROUP, instanceId: fixture.operations.length, version: versionOf(machine) };
   if (machine.query !== undefined) {
@@ -192,7 +264,6 @@ async function batchesAreAlike(suite: Suite): Promise<void> {
   const { operations } = suite.fixture;
   for (const size of [...BATCH_SIZES, operations.length]) {
     const [one, many] = [await suite.make(), await suite.make()];
-    if (many.executeBatch === undefined) return;
     for (let from = 0; from < operations.length; from += size) {
       const { values, contexts } = batchAt(suite, many, from, size);
       const expected: unknown[] = [];
@@ -223,6 +294,7 @@ const batchAt = (
 
 async function replayIsAlike(suite: Suite): Promise<void> {
   const [first, second] = [await suite.make(), await suite.make()];
+  assert.equal(first.getCheckpointInstanceId(GROUP), 0, 'an empty machine has a checkpoint');
   const results = await suite.execute(first);
   assert.deepEqual(await suite.execute(second), results, 'the results differ');
   await assertAlike(second, first, suite);
@@ -233,18 +305,19 @@ async function resultsArePlain(suite: Suite): Promise<void> {
   const { encodeResult } = await import('gaios');
   for (const [at, result] of (await suite.execute(await suite.make())).entries())
     assert.ok(
-      encodeResult(result) !== undefined || suite.fixture.requestIds === false,
+      encodeResult(result) !== undefined,
       `operation ${at} returns something other than plain data of at most 1 MiB: a repeated request would fail with RESULT_LOST`,
     );
 }
 
-async function queriesChangeNothing(suite: Suite): Promise<void> {
+async function looksChangeNothing(suite: Suite, queries = suite.fixture.queries ?? []): Promise<void> {
+  const fixture = { operations: suite.fixture.operations, queries };
   const [asked, left] = [await suite.make(), await suite.make()];
   for (let at = 0; at < suite.fixture.operations.length; at++) {
     const before = await hashOf(asked);
-    const answers = await lookAt(asked, suite.fixture);
+    const answers = await lookAt(asked, fixture);
     assert.deepEqual(
-      await lookAt(asked, suite.fixture),
+      await lookAt(asked, fixture),
       answers,
       `before operation ${at}: a second answer differs`,
     );
@@ -275,7 +348,7 @@ async function checkpointReplayIsApart(suite: Suite): Promise<void> {
   await assertAlike(active, plain, suite);
 }
 
-async function checkpointIsComplete(suite: Suite): Promise<void> {
+async function checkpointIsComplete(suite: Suite): Promise<string | void> {
   const donor = await suite.make();
   const { operations } = suite.fixture;
   const half = Math.ceil(operations.length / 2);
@@ -283,7 +356,7 @@ async function checkpointIsComplete(suite: Suite): Promise<void> {
   await suite.execute(donor, 0, half);
   const folder = await suite.folder();
   const state = await shipped(donor, half, folder);
-  if (state === undefined || state.instanceId === 0) return;
+  if (state === undefined || state.instanceId === 0) return NO_FILES;
   const { instanceId } = state;
   const heir = await suite.make();
   assert.ok(heir.loadCheckpointState !== undefined, 'the machine makes checkpoints but cannot load them');
@@ -404,13 +477,14 @@ async function* inSmallPieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
  * An instance may have several operations, and a process may end between two of them. Whatever a machine has stored by
  * then is there at the next start and in its checkpoints.
  */
-async function instanceInPart(suite: Suite): Promise<void> {
+async function instanceInPart(suite: Suite): Promise<string | void> {
   const [donor, plain] = [await suite.make(), await suite.make()];
   const whole = Math.floor(suite.fixture.operations.length / 2);
   const { values, contexts } = batchAt(suite, donor, whole, Infinity);
   await suite.execute(donor, 0, whole);
   // A machine that keeps its state only in memory never starts with part of an instance.
-  if (donor.getCheckpointInstanceId(GROUP) === 0 || values.length < 2) return;
+  if (values.length < 2) return 'the fixture has too few operations';
+  if (donor.getCheckpointInstanceId(GROUP) === 0) return IN_MEMORY;
   await donor.execute(values[0]!, contexts[0]!);
   const said = donor.getCheckpointInstanceId(GROUP);
   assert.ok(
@@ -437,8 +511,6 @@ async function instanceInPart(suite: Suite): Promise<void> {
 /** A node goes on while a machine copies its state. The copy must still be the state of the instance that it names. */
 async function worksDuringCheckpoint(suite: Suite): Promise<void> {
   const [donor, heir, plain] = [await suite.make(), await suite.make(), await suite.make()];
-  // A replay for checkpoints stands still meanwhile.
-  if (donor.getCheckpointState === undefined || 'executeForCheckpoint' in donor) return;
   const { length } = suite.fixture.operations;
   const half = Math.ceil(length / 2);
   const folder = await suite.folder();
@@ -458,12 +530,11 @@ async function worksDuringCheckpoint(suite: Suite): Promise<void> {
   await assertAlike(heir, plain, suite);
 }
 
-async function reopens(suite: Suite): Promise<void> {
+async function reopens(suite: Suite): Promise<string | void> {
   const [machine, plain] = [await suite.make(), await suite.make()];
-  if (machine[OPEN_GROUP] === undefined) return;
   await suite.execute(machine, 0, Math.ceil(suite.fixture.operations.length / 2));
   // A node never opens an object twice, so only a state that is stored has to be the same afterwards.
-  if (machine.getCheckpointInstanceId(GROUP) === 0) return;
+  if (machine.getCheckpointInstanceId(GROUP) === 0) return IN_MEMORY;
   await suite.close(machine);
   await suite.open(machine);
   await suite.execute(machine, machine.getCheckpointInstanceId(GROUP));
@@ -471,15 +542,14 @@ async function reopens(suite: Suite): Promise<void> {
   await assertAlike(machine, plain, suite);
 }
 
-async function leavesNothing(suite: Suite): Promise<void> {
+async function leavesNothing(suite: Suite): Promise<string | void> {
   const [machine, empty] = [await suite.make(), await suite.make()];
-  if (machine[OPEN_GROUP] === undefined) return;
   const assertEmpty = async (after: string): Promise<void> => {
     assert.equal(machine.getCheckpointInstanceId(GROUP), 0, `the machine has a position after ${after}`);
     await assertAlike(machine, empty, suite);
   };
   await suite.execute(machine);
-  if (machine.getCheckpointInstanceId(GROUP) === 0) return;
+  if (machine.getCheckpointInstanceId(GROUP) === 0) return IN_MEMORY;
   if (machine.setAsideGroup !== undefined) {
     await machine.setAsideGroup(GROUP);
     await assertEmpty('setAsideGroup');

@@ -37,6 +37,7 @@ export { shrink } from './shrink.ts';
 export { runScenario, simulate, type SimulationReport } from './simulate.ts';
 export type { RunOptions, SimulateOptions } from './options.ts';
 export type { ChangeCounts } from './cluster/operator.ts';
+export type { SimulationProgress } from './progress.ts';
 export type { Failure } from './cluster/watcher.ts';
 export type {
   AllGroups,

@@ -7,6 +7,7 @@ import { faultKinds, type FaultOptions } from './faults/faults.ts';
 import { EXTENSION } from './internal-options.ts';
 import { mixes, type Mix, type Scenario } from './scenario.ts';
 import type { MachineOptions, SimulatedClass } from './typed/options.ts';
+import type { SimulationProgress } from './progress.ts';
 import type { Workload } from './workload/workload.ts';
 
 export interface RunOptions<Class extends SimulatedClass = SimulatedClass> extends MachineOptions<Class> {
@@ -19,6 +20,8 @@ export interface RunOptions<Class extends SimulatedClass = SimulatedClass> exten
   readonly workload?: Workload;
   /** Receives the trace, line by line. */
   readonly print?: (line: string) => void;
+  /** Called every ten seconds of real time. By default, `simulate` prints a line to the standard error. */
+  readonly onProgress?: (progress: SimulationProgress) => void;
   /** Serves and checks lease reads even if clocks drift beyond the bound. Shows that leases depend on that bound. */
   readonly trustClocks?: boolean;
   /** Disks do not store how long a node has supported its peers. Shows that leases depend on this record. */
@@ -88,6 +91,7 @@ const OF_RUN: OptionNames<SimulateOptions> = {
   atLeast: true,
   shrink: true,
   print: true,
+  onProgress: true,
   steps: true,
   trustClocks: true,
   forgetSupport: true,

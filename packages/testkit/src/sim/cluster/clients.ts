@@ -238,6 +238,7 @@ export class Clients {
     this.#saw(call.groupIdx, id, told[0]?.instanceId ?? 0);
     watcher.tell(nodeId, `client: #${id} ok ${told[0]?.instanceId}.${told[0]?.batchIndex}`);
     watcher.check(() => watcher.calls.ended(id, { kind: 'ok', results: told }));
+    watcher.check(() => this.#parts.workload.answered?.(call, id));
   }
 
   #failed(id: number, nodeId: number, call: ClientCall, error: unknown): void {
@@ -272,6 +273,7 @@ export class Clients {
       if (check.level === 'session') this.#saw(groupIdx, id, instanceId);
       watcher.tell(nodeId, `client: #${id} read at ${instanceId}: ${textOfResult(result)}`);
       watcher.check(() => watcher.reads.answered(id, instanceId, watcher.nowMs, isRemoved));
+      watcher.check(() => this.#parts.workload.answered?.(call, id));
     };
     const failed = (error: unknown): void => {
       if (process?.isDead !== false) return;

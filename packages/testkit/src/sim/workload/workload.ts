@@ -81,6 +81,11 @@ export interface AllGroups {
 export interface Workload {
   /** Returns one call. Put `index` into its values, since all values of a run must be different. */
   operation(index: number, random: SeededRandom): WorkloadOperation | KeyedProposal;
+  /**
+   * Called when a call has returned its `results`, so that later operations can depend on them. `index` is that of its
+   * operation. A call that fails, or whose node dies, has no answer, although it may have been executed.
+   */
+  answered?(call: Readonly<ClientCall>, index: number): void;
   /** Called at each start of a node. Begin your own tasks here, for example with `node.whileMaster`. */
   started?(node: Node): void;
   /**
