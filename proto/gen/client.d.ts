@@ -707,6 +707,15 @@ export namespace gaios {
                 /** Request openSlots. */
                 openSlots: Uint8Array;
 
+                /** Request clientId. */
+                clientId: string;
+
+                /** Request ifMasterVersion. */
+                ifMasterVersion: number;
+
+                /** Request confirm. */
+                confirm: boolean;
+
                 /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @param message Request message or plain object to encode
@@ -818,6 +827,15 @@ export namespace gaios {
                     /** Request openSlots */
                     openSlots?: Uint8Array;
 
+                    /** Request clientId */
+                    clientId?: string;
+
+                    /** Request ifMasterVersion */
+                    ifMasterVersion?: number;
+
+                    /** Request confirm */
+                    confirm?: boolean;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -871,7 +889,10 @@ export namespace gaios {
                     VERSIONED_COMMAND = 13,
 
                     /** LOCATE value */
-                    LOCATE = 14
+                    LOCATE = 14,
+
+                    /** CONDITIONAL_COMMAND value */
+                    CONDITIONAL_COMMAND = 15
                 }
             }
 

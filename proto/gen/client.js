@@ -1675,6 +1675,9 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} [slot] Request slot
                  * @property {number} [epoch] Request epoch
                  * @property {Uint8Array} [openSlots] Request openSlots
+                 * @property {string} [clientId] Request clientId
+                 * @property {number} [ifMasterVersion] Request ifMasterVersion
+                 * @property {boolean} [confirm] Request confirm
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1939,6 +1942,30 @@ export const gaios = $root.gaios = (() => {
                 Request.prototype.openSlots = $util.newBuffer([]);
 
                 /**
+                 * Request clientId.
+                 * @member {string} clientId
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.clientId = "";
+
+                /**
+                 * Request ifMasterVersion.
+                 * @member {number} ifMasterVersion
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.ifMasterVersion = 0;
+
+                /**
+                 * Request confirm.
+                 * @member {boolean} confirm
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.confirm = false;
+
+                /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Request
@@ -2012,6 +2039,12 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 28, wireType 1 =*/225).double(message.epoch);
                     if (message.openSlots != null && $Object.hasOwnProperty.call(message, "openSlots") && message.openSlots.length)
                         writer.uint32(/* id 29, wireType 2 =*/234).bytes(message.openSlots);
+                    if (message.clientId != null && $Object.hasOwnProperty.call(message, "clientId") && message.clientId !== "")
+                        writer.uint32(/* id 30, wireType 2 =*/242).string(message.clientId);
+                    if (message.ifMasterVersion != null && $Object.hasOwnProperty.call(message, "ifMasterVersion") && !$Object.is(message.ifMasterVersion, 0))
+                        writer.uint32(/* id 31, wireType 1 =*/249).double(message.ifMasterVersion);
+                    if (message.confirm != null && $Object.hasOwnProperty.call(message, "confirm") && message.confirm !== false)
+                        writer.uint32(/* id 32, wireType 0 =*/256).bool(message.confirm);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2317,6 +2350,33 @@ export const gaios = $root.gaios = (() => {
                                     delete message.openSlots;
                                 continue;
                             }
+                        case 30: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.clientId = value;
+                                else
+                                    delete message.clientId;
+                                continue;
+                            }
+                        case 31: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.ifMasterVersion = value;
+                                else
+                                    delete message.ifMasterVersion;
+                                continue;
+                            }
+                        case 32: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.confirm = value;
+                                else
+                                    delete message.confirm;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -2353,6 +2413,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} ROUTE=12 ROUTE value
                  * @property {number} VERSIONED_COMMAND=13 VERSIONED_COMMAND value
                  * @property {number} LOCATE=14 LOCATE value
+                 * @property {number} CONDITIONAL_COMMAND=15 CONDITIONAL_COMMAND value
                  */
                 Request.Kind = (function() {
                     const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -2371,6 +2432,7 @@ export const gaios = $root.gaios = (() => {
                     values[valuesById[12] = "ROUTE"] = 12;
                     values[valuesById[13] = "VERSIONED_COMMAND"] = 13;
                     values[valuesById[14] = "LOCATE"] = 14;
+                    values[valuesById[15] = "CONDITIONAL_COMMAND"] = 15;
                     return values;
                 })();
 

@@ -33,7 +33,7 @@ export const API_PAGES = [
             ),
           },
           ...words(
-            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions slotOfKey ScanOptions SlotResult SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions LeftSlot SlotMove SlotReport SlotConflict',
+            'Slices SMCtx SmId StateMachineHandle StateMachineHandleOptions HandleProposeOptions slotOfKey ScanOptions SlotResult SlotPage SlotPlace SlotLocation MoveOptions SpreadOptions LeftSlot SlotMove SlotReport SlotConflict',
           ),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],
@@ -257,7 +257,9 @@ ${NOTE}`,
               words(`seed stateMachine workload machines from clients performers invariant check globalInvariant globalCheck
               mayFail reset nodes groups simulatedMs operationsPerSecond faults mix majority atLeast shrink print`),
           },
-          ...words('Workload KeyedProposal AllGroups ClientContext GlobalState runScenario'),
+          ...words(
+            'Workload KeyedProposal SimulationProgress AllGroups ClientContext GlobalState runScenario',
+          ),
         ],
       },
       {

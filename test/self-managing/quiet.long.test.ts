@@ -11,7 +11,7 @@ import { root } from '../install/project.ts';
 import { freePorts } from '../support/ports.ts';
 
 /** A busy computer causes these. */
-const OF_LOAD = /^the process was paused|^a proposal was slow/;
+const OF_LOAD = /^the process was paused|^a (proposal|read) was slow/;
 const tuning = { electionTimeoutMs: 5_000 };
 
 let folder;

@@ -24,6 +24,7 @@ export type {
   SlotResult,
   StateMachineHandle,
   StateMachineHandleOptions,
+  HandleProposeOptions,
   StrictClass,
   ThrowingHandle,
   Timing,

@@ -41,7 +41,7 @@ export const errorCodes = {
    * `node.propose` and `node.read`. If you have passed it, the group's first move has overtaken the call: repeat it.
    */
   SLOT_REQUIRED:
-    'keys have moved, so a call needs a handle with a key in a current client, or the option `place`',
+    'keys have moved, so a call needs a handle with a `key` or a `slot` in a current client. `node.propose` and `node.read` need the option `place`',
   /**
    * The other node cannot lead or did not take over the group in time, or a third node became master.
    *

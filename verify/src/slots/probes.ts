@@ -150,7 +150,24 @@ class OwnPages extends Lists {
   }
 }
 
+/** A request is repeated after each move of its slot. The last move returns the slot, which hides the way that it has gone. */
+const checkRepeatAfterMoves = async (cluster: TestCluster): Promise<void> => {
+  const node = cluster.node(1);
+  const handle = node.stateMachine(LISTS, { key: KEY });
+  const write = (number: number): Promise<unknown> =>
+    cluster.complete(handle.propose(encode(KEY, `${number}`), { requestId: { clientId: 'caller', number } }));
+  const results: unknown[] = [];
+  for (const groupIdx of [1, 0]) {
+    results.push(await write(results.length + 1));
+    await cluster.complete(node.moveSlot(LISTS, 0, groupIdx));
+    for (const [at, result] of results.entries())
+      expectEqual('the result of a repeat', await write(at + 1), result);
+  }
+};
+
 export const slotProbes = {
+  repeatAfterMoves: (): Promise<void> =>
+    onCluster({ groupCount: GROUPS, stateMachines: () => [new Lists()] }, checkRepeatAfterMoves),
   valueInDoubt: checkValueInDoubt,
   repairedOwner: (): Promise<void> =>
     onCluster({ learners: 1, groupCount: GROUPS, stateMachines: () => [new Lists()] }, checkRepairedOwner),

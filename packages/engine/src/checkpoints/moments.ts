@@ -104,6 +104,7 @@ export class GroupMoments {
   /** A marker is being executed. It holds in a replay, too, since a restart may be quicker than the backup. */
   marked(instanceId: number, { id, holdMs }: Moment, isReplayed: boolean): void {
     const resume = this.#group.executor.hold(instanceId);
+    const released = this.#group.slowProposals?.heldForBackup(this.#group.groupIdx);
     let resolve = nothing;
     const ended = new Promise<void>((done) => (resolve = done));
     const endHold = (end: MomentEnd | 'timeout'): void => {
@@ -113,6 +114,7 @@ export class GroupMoments {
       if (end === 'timeout') this.#say({ kind: 'cancel', moment: { id } }).catch(nothing);
       if (end !== 'cancel' && !isReplayed && !this.keepsEarlier(instanceId))
         this.#creation.marked(instanceId, true);
+      released?.();
       resume();
       resolve();
     };

@@ -24,6 +24,7 @@ import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { LogRepair } from '../recovery/log-repair.ts';
 import type { Installations } from '../execution/installation.ts';
 import type { Proposals } from '../requests/proposals.ts';
+import type { SlowProposals } from '../requests/slow-proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { CheckpointInfo } from '../api/checkpoint-types.ts';
 import type { DiskStatus } from '../api/types.ts';
@@ -91,6 +92,7 @@ export interface CheckpointShared {
 
 /** The part of a group that its checkpoints use. */
 export interface CheckpointedGroup {
+  readonly slowProposals: Pick<SlowProposals, 'heldForBackup'> | undefined;
   readonly groupIdx: number;
   readonly bootstrap: GroupBootstrap;
   readonly view: ReplicaView;

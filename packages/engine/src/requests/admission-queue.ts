@@ -27,13 +27,15 @@ export interface Lane {
    * - `chained`: moreover, a call is dropped with an earlier one of this kind, since it could run only out of order.
    */
   readonly order: 'none' | 'kept' | 'chained';
+  /** Only for the log: the machine and the key of the one call that has this object. */
+  readonly about?: { readonly smId: number; readonly key: string | undefined } | undefined;
   /** Its calls keep something alive, such as a lock. */
   readonly isUrgent?: boolean | undefined;
   /**
    * Its caller is in another process, and ends a cancelled call by itself. A signal then only drops a call that has not entered
    * the log. To give one up in the log would leave a gap, which holds up the calls of all callers.
    */
-  readonly isRemote?: boolean;
+  readonly isRemote?: boolean | undefined;
 }
 
 export interface QueuedCall {

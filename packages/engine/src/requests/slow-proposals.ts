@@ -1,12 +1,17 @@
 /**
- * Tells where a slow proposal has waited (docs/operating.md, "Slow proposals"). A proposal notes when it left the
+ * Tells where a slow proposal or read has waited (docs/operating.md, "Slow proposals"). A proposal notes when it left the
  * queue and when it was chosen. Disk and event loop serve all proposals at once and are always at work under load, so
  * only their long operations are held against them.
  */
 
+import { printable } from '@gaios/sm-base';
 import type { NodeContext } from '../context/node-context.ts';
 
-type Stage = 'queue' | 'disk' | 'quorum' | 'execution';
+type Stage = 'queue' | 'disk' | 'quorum' | 'execution' | 'backup';
+
+type Facts = { readonly groupIdx: number; readonly key?: string | undefined } & Readonly<
+  Record<string, unknown>
+>;
 
 /** Readings of the monotonic clock, in ascending order. A step that was not reached has the time of the end. */
 export interface Timeline {
@@ -16,25 +21,40 @@ export interface Timeline {
   readonly endMs: number;
 }
 
-interface Span {
-  readonly stage: 'disk' | 'execution';
+interface Interval {
   readonly fromMs: number;
   readonly toMs: number;
+}
+
+interface Span extends Interval {
+  readonly stage: 'disk' | 'execution';
 }
 
 /** A write or a turn is long if it takes this share of `slowProposalMs`. */
 const LONG_SHARE = 1 / 20;
 const SPANS_MAX = 64;
-/** The interval between two log lines of a node, ms. When one proposal is slow, thousands are. */
+/** In this time, a key gets one log line of each kind, and so do all calls without a key, ms. When one call is slow, thousands are. */
 const LOG_EVERY_MS = 10_000;
+/** The most keys that get a line in that time. */
+const KEYS_MAX = 10;
+
+const SLOW_PROPOSAL = 'a proposal was slow';
+
+const longestOf = (waits: Readonly<Record<string, number>>): string =>
+  Object.entries(waits).reduce((a, b) => (b[1] > a[1] ? b : a))[0];
 
 export class SlowProposals {
   readonly #node: NodeContext;
   readonly #writingSinceMs: () => number | undefined;
   /** The latest long writes and turns. */
   readonly #spans: Span[] = [];
-  #loggedMs = -Infinity;
-  #unlogged = 0;
+  /** For each group, the last time for which a backup has held its execution. */
+  readonly #holds = new Map<number, Interval>();
+  /** By kind of line: the keys that have had one lately, and how many lines were left out since the last one. */
+  readonly #periods = new Map<
+    string,
+    { readonly fromMs: number; readonly keys: Set<string | undefined>; unlogged: number }
+  >();
 
   /** `writingSinceMs` says when the oldest unfinished write began; undefined: none is under way. */
   constructor(node: NodeContext, writingSinceMs: () => number | undefined) {
@@ -59,29 +79,65 @@ export class SlowProposals {
     this.#note('execution', fromMs, writingMs >= fromMs ? writingMs : toMs);
   }
 
-  /** `end`: `ok`, or the error code. */
-  report(
-    timeline: Timeline,
-    facts: { readonly groupIdx: number; readonly leader: number; readonly end: string },
+  /** A backup begins to hold the execution of a group. Call the result when it lets go. */
+  heldForBackup(groupIdx: number): () => void {
+    const { clock } = this.#node;
+    const hold = { fromMs: clock.monotonicMs(), toMs: Infinity };
+    this.#holds.set(groupIdx, hold);
+    return () => void (hold.toMs = clock.monotonicMs());
+  }
+
+  /** The fact `end` is `ok`, or the error code. */
+  report(timeline: Timeline, facts: Facts): void {
+    const waits = this.#waits(timeline, facts.groupIdx);
+    this.#node.telemetry.count('gaios_slow_proposals_total', 1, { stage: longestOf(waits) });
+    this.#log(SLOW_PROPOSAL, timeline, waits, facts);
+  }
+
+  /** A value that was refused at `startMs` has waited until now for its slot to move. */
+  reportMove(startMs: number, facts: Facts): void {
+    const endMs = this.#node.clock.monotonicMs();
+    this.#node.telemetry.count('gaios_slow_proposals_total', 1, { stage: 'move' });
+    this.#log(SLOW_PROPOSAL, { startMs, endMs }, { move: endMs - startMs }, facts);
+  }
+
+  /** `chosenMs` is when the read had its index. */
+  reportRead({ startMs, chosenMs, endMs }: Omit<Timeline, 'sentMs'>, facts: Facts): void {
+    const backup = this.#heldMs(facts.groupIdx, chosenMs, endMs);
+    const waits = { quorum: chosenMs - startMs, execution: endMs - chosenMs - backup, backup };
+    this.#log('a read was slow', { startMs, endMs }, waits, facts);
+  }
+
+  #log(
+    message: string,
+    { startMs, endMs }: Pick<Timeline, 'startMs' | 'endMs'>,
+    waits: Readonly<Record<string, number>>,
+    { key, ...facts }: Facts,
   ): void {
-    const { telemetry } = this.#node;
-    const { startMs, endMs } = timeline;
-    const waits = this.#waits(timeline);
-    const stage = (Object.keys(waits) as Stage[]).reduce((a, b) => (waits[b] > waits[a] ? b : a));
-    telemetry.count('gaios_slow_proposals_total', 1, { stage });
-    if (endMs - this.#loggedMs < LOG_EVERY_MS) return void this.#unlogged++;
-    telemetry.log('warn', 'a proposal was slow', {
+    const stage = longestOf(waits);
+    // A move or a backup is rare, so the lines of a busy node must not hide it.
+    const kind = stage === 'move' || stage === 'backup' ? `${message} ${stage}` : message;
+    let period = this.#periods.get(kind);
+    const unlogged = period?.unlogged ?? 0;
+    if (period === undefined || endMs - period.fromMs >= LOG_EVERY_MS)
+      this.#periods.set(kind, (period = { fromMs: endMs, keys: new Set(), unlogged: 0 }));
+    if (period.keys.has(key) || period.keys.size >= KEYS_MAX) return void period.unlogged++;
+    period.keys.add(key);
+    period.unlogged = 0;
+    const shown = Object.entries(waits).filter(([name, ms]) => name !== 'backup' || ms > 0);
+    this.#node.telemetry.log('warn', message, {
       ...facts,
+      ...(key !== undefined && { key: printable(key) }),
       stage,
       durationMs: Math.round(endMs - startMs),
-      queueMs: Math.round(waits.queue),
-      diskMs: Math.round(waits.disk),
-      quorumMs: Math.round(waits.quorum),
-      executionMs: Math.round(waits.execution),
-      ...(this.#unlogged === 0 ? {} : { unlogged: this.#unlogged }),
+      ...Object.fromEntries(shown.map(([name, ms]) => [`${name}Ms`, Math.round(ms)])),
+      ...(unlogged > 0 && { unlogged }),
     });
-    this.#loggedMs = endMs;
-    this.#unlogged = 0;
+  }
+
+  #heldMs(groupIdx: number, fromMs: number, toMs: number): number {
+    const hold = this.#holds.get(groupIdx);
+    return hold === undefined ? 0 : covered([hold], fromMs, toMs);
   }
 
   #note(stage: Span['stage'], fromMs: number, toMs: number): void {
@@ -102,7 +158,7 @@ export class SlowProposals {
   }
 
   /** A write seems long while the event loop is blocked, so a long turn counts before a long write. */
-  #waits({ startMs, sentMs, chosenMs, endMs }: Timeline): Record<Stage, number> {
+  #waits({ startMs, sentMs, chosenMs, endMs }: Timeline, groupIdx: number): Record<Stage, number> {
     const spans = this.#spans.filter((span) => span.toMs > startMs);
     const writingMs = this.#writingSinceMs() ?? endMs;
     const toMs = this.#answeredMs(writingMs, endMs);
@@ -111,17 +167,22 @@ export class SlowProposals {
     spans.sort((a, b) => a.fromMs - b.fromMs);
     const turns = spans.filter(({ stage }) => stage === 'execution');
     const blockedMs = covered(turns, startMs, chosenMs);
+    const queueMs = sentMs - startMs - covered(spans, startMs, sentMs);
+    // While a backup holds the group, the log fills up, and later calls wait in the queue.
+    const heldInQueueMs = Math.min(queueMs, this.#heldMs(groupIdx, startMs, sentMs));
+    const heldMs = this.#heldMs(groupIdx, chosenMs, endMs);
     return {
-      queue: sentMs - startMs - covered(spans, startMs, sentMs),
+      queue: queueMs - heldInQueueMs,
       disk: covered(spans, startMs, chosenMs) - blockedMs,
       quorum: chosenMs - sentMs - covered(spans, sentMs, chosenMs),
-      execution: endMs - chosenMs + blockedMs,
+      execution: endMs - chosenMs + blockedMs - heldMs,
+      backup: heldInQueueMs + heldMs,
     };
   }
 }
 
 /** How much of a stretch of time lies in at least one span. The spans are in the order of their beginnings. */
-const covered = (spans: readonly Span[], fromMs: number, toMs: number): number => {
+const covered = (spans: readonly Interval[], fromMs: number, toMs: number): number => {
   let sumMs = 0;
   let reachedMs = fromMs;
   for (const span of spans) {

@@ -26,7 +26,7 @@ interface Claim {
 
 const owns = ({ state }: SlotRow): boolean => state === 'owned' || state === 'leaving';
 
-const claimOf = (groupIdx: number, row: SlotRow): Claim => ({
+export const claimOf = (groupIdx: number, row: SlotRow): Claim => ({
   groupIdx: owns(row) ? groupIdx : row.peer,
   epoch: row.epoch,
   isOwn: owns(row),

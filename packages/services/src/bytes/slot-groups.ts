@@ -79,6 +79,15 @@ export class SlotGroups {
     return this.#any({ kind: 'slotPage', ...at, cursor: undefined, mayDigest: true, ...OWN }, options);
   }
 
+  /** The reply to a request that a former owner of the slot has executed. */
+  firstReply(
+    at: SlotAt,
+    asked: Pick<NodeRequest<'firstReply'>, 'requestId' | 'revision'>,
+    options: AttemptOptions,
+  ): Promise<NodeAnswer<'firstReply'>> {
+    return this.#any({ kind: 'firstReply', ...at, ...asked, ...OWN }, options);
+  }
+
   sizes(
     { groupIdx, smId }: MachineAt,
     { slots, cursor }: Pick<NodeRequest<'slotSizes'>, 'slots' | 'cursor'>,

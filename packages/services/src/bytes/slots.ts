@@ -10,6 +10,7 @@ import { SlotDriver } from './slot-driver.ts';
 import type { SlotGroups } from './slot-groups.ts';
 import { SlotMoves } from './slot-moves.ts';
 import { SlotSurvey } from './slot-survey.ts';
+import { SlowMoves } from './slow-moves.ts';
 import { Spread } from './spread/spread.ts';
 import type { SlotUsage } from './spread/usage.ts';
 
@@ -18,8 +19,9 @@ export class Slots {
   readonly survey: SlotSurvey;
   readonly disputes: SlotDisputes;
   readonly usage: SlotUsage;
+  readonly groups: SlotGroups;
+  readonly slowMoves: SlowMoves;
   readonly #context: MachinesContext;
-  readonly #groups: SlotGroups;
   readonly #staticGroups: ReadonlyMap<number, number>;
   readonly #driver: SlotDriver;
 
@@ -30,11 +32,12 @@ export class Slots {
     usage: SlotUsage,
   ) {
     this.usage = usage;
-    this.#groups = groups;
+    this.groups = groups;
     this.#context = context;
     this.#staticGroups = staticGroups;
     this.#driver = new SlotDriver(context, groups);
     this.moves = new SlotMoves(context, groups, staticGroups);
+    this.slowMoves = new SlowMoves(context, this.moves.finder);
     this.survey = new SlotSurvey(context, groups, this.moves, () => this.smIds);
     this.disputes = new SlotDisputes(context, this.survey, () => this.smIds);
   }
@@ -88,7 +91,7 @@ export class Slots {
     options: SpreadOptions & AttemptOptions,
   ): Promise<SlotMove[]> {
     const { moves, survey, usage } = this;
-    const parts = { context: this.#context, groups: this.#groups, moves, survey, usage, directory };
+    const parts = { context: this.#context, groups: this.groups, moves, survey, usage, directory };
     return new Spread(parts, smId, options).run(count);
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import { isKeyed, needsBound } from '@gaios/machine/caller';
+import { hasConditions, isKeyed, needsBound } from '@gaios/machine/caller';
 import { FORWARDED_ANSWER_BYTES_MAX, FORWARDED_REQUEST_BYTES_MAX } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
@@ -14,11 +14,13 @@ import type { NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests
 
 const KEYED_COMMAND = 'keyedCommand';
 const VERSIONED_COMMAND = 'versionedCommand';
+const CONDITIONAL_COMMAND = 'conditionalCommand';
 const BOUNDED_VIEW = 'boundedView';
 /** The kinds that exist only on the wire, with those that they stand for. */
 const ALIASES: ReadonlyMap<unknown, NodeKind> = new Map([
   [KEYED_COMMAND, 'command'],
   [VERSIONED_COMMAND, 'command'],
+  [CONDITIONAL_COMMAND, 'command'],
   [BOUNDED_VIEW, 'view'],
 ]);
 
@@ -40,6 +42,7 @@ const asSent = (request: Forwarded): object => {
   if (request.kind === 'cancel') return request;
   if (request.kind === 'peer') return { kind: request.topic, smId: 0, ...request.body };
   if (needsBound(request)) return { ...request, kind: BOUNDED_VIEW };
+  if (request.kind === 'command' && hasConditions(request)) return { ...request, kind: CONDITIONAL_COMMAND };
   if (request.kind === 'command' && (request.minVersion ?? 1) > 1)
     return { ...request, kind: VERSIONED_COMMAND };
   return isKeyed(request) ? { ...request, kind: KEYED_COMMAND } : request;

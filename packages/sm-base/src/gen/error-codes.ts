@@ -26,7 +26,7 @@ export const errorCodes = {
   MASTER_NOT_USED: 'the option useMaster does not include the group',
   NOT_MASTER: 'this node is not the master of the group',
   MASTER_CHANGED: 'the master of the group has changed',
-  SLOT_REQUIRED: 'keys have moved, so a call needs a handle with a key in a current client, or the option `place`',
+  SLOT_REQUIRED: 'keys have moved, so a call needs a handle with a `key` or a `slot` in a current client. `node.propose` and `node.read` need the option `place`',
   TRANSFER_FAILED: 'the group was not handed over to the other node',
   FOREIGN_SESSION: 'the session does not belong to this group',
   UNKNOWN_STATE_MACHINE: 'the group has no state machine with this id',

@@ -25,7 +25,7 @@ interface Skippable {
 type Declaring = TestFramework['it'] & { readonly skip?: TestFramework['it']; readonly failing?: unknown };
 
 export const declareChecks = (framework: TestFramework, fixture: Fixture, checks: readonly Check[]): void => {
-  const it = framework.it as Declaring;
+  const { it } = framework as { readonly it: Declaring };
   // Jest cannot skip a test that has begun, so it needs an object before the tests run.
   const sample = it.skip !== undefined && it.failing !== undefined ? sampleOf(fixture) : undefined;
   for (const { title, whyNot, run } of checks) {

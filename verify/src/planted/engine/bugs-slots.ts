@@ -142,6 +142,16 @@ export const slotBugs = {
       replace: 'if (isUnderWay ||',
     },
   ),
+  'former-owner-overlooked': bug(
+    'slots',
+    'a repeat runs again, because a group that has had its slot is not asked',
+    probe('repeatAfterMoves'),
+    {
+      file: services('bytes/former-owners'),
+      find: 'if (next.epoch !== ++reached) return undefined;',
+      replace: 'if (next.epoch !== ++reached) return owners;',
+    },
+  ),
   'place-never-goes-back': bug(
     'slots',
     'a handle keeps a place of the lost history, since that has a higher epoch',

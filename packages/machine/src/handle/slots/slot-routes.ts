@@ -16,6 +16,7 @@ const SUSPECT_EVERY_MS = 1_000;
 const OF_A_GROUP: ReadonlySet<ErrorCode> = new Set([
   'GROUP_STALLED',
   'GROUP_STOPPED',
+  'MASTER_CHANGED',
   'NO_SPACE',
   'NOT_DEPLOYED',
   'UNKNOWN_GROUP',

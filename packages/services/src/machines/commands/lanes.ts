@@ -3,7 +3,7 @@
 import type { Lane } from '@gaios/engine/internal';
 import type { CallRequest } from '../requests.ts';
 
-/** Commands without a session, such as those over HTTP. */
+/** Commands without a session or a request id, such as those over HTTP. */
 const UNORDERED: Lane = { id: '', order: 'none' };
 
 /** Names the caller of a request. One without `lane` comes from the node's own handles. */
@@ -16,7 +16,7 @@ export const laneIdOf = (request: CallRequest<'command'>): string =>
 
 /** `order`: what the machine needs of the commands of one session. */
 export const laneOf = (request: CallRequest<'command'>, order: Lane['order']): Lane =>
-  request.sequence === undefined
+  request.sequence === undefined && request.requestId === undefined
     ? UNORDERED
     : { id: laneIdOf(request), order, isUrgent: request.isUrgent, isRemote: request.lane !== undefined };
 
