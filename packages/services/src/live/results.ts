@@ -34,7 +34,8 @@ export interface ResultKeys {
 
 export const keysOf = (view: string, argument: Uint8Array, caller: Uint8Array | undefined): ResultKeys => {
   const common = digest(view, argument);
-  return { common, own: digest(common, caller) };
+  // No digest has a dot.
+  return { common, own: caller === undefined ? `${common}.` : digest(common, caller) };
 };
 
 const bytesOf = (result: Result | undefined): number => result?.reply?.value.length ?? 0;

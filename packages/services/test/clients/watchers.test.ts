@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { afterEach, expect, test } from '@jest/globals';
 import { WebSocket } from 'ws';
+import { StrictMachine } from '@gaios/machine';
 import { decodeNodeFrame, encodeClientFrame } from '@gaios/proto/client';
 import { z } from 'zod';
 import { MemoryNumbers } from '@gaios/test-harness/strict';
@@ -82,4 +83,37 @@ test('a node is not silent while a frame of the client is still arriving', async
   socket.send(new Uint8Array(500_000), { fin: false });
   const [frame] = await once(socket, 'message', { signal: AbortSignal.timeout(20_000) });
   expect(decodeNodeFrame(frame).refusal).toBeFalsy();
+});
+
+test.each([
+  ['many events', 1_000, ''],
+  ['large events', 4, 'x'.repeat(300_000)],
+])('a watcher that catches up on %s lets the event loop go on between pages', async (_, count, text) => {
+  class Emitter extends StrictMachine {
+    static smId = 1;
+    state = {};
+    post = this.command(z.int(), (times) => {
+      for (let at = 0; at < times; at++) this.emit(text);
+    });
+    cursor = this.view(({ cursor }) => cursor);
+  }
+  const emitter = (await runAlone({ stateMachines: () => [new Emitter()] })).machine(Emitter);
+  const after = await emitter.cursor();
+  for (let at = 0; at < 4; at++) await emitter.post(count / 4);
+  let turns = 0;
+  let immediate;
+  const countTurn = () => {
+    turns++;
+    immediate = setImmediate(countTurn);
+  };
+  countTurn();
+  const watcher = emitter.watch({ after });
+  const seenIn = new Set();
+  for (let at = 0; at < count; at++) {
+    await watcher.next();
+    seenIn.add(turns);
+  }
+  clearImmediate(immediate);
+  await watcher.return();
+  expect(seenIn.size).toBeGreaterThanOrEqual(3);
 });

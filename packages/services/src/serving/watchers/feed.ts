@@ -3,6 +3,7 @@
  * barrier. Every other answer does: the present cursor, a verdict on a cursor, and that nothing has happened.
  */
 
+import { PAGE_BYTES_MAX, PAGE_EVENTS_MAX } from '@gaios/machine';
 import { EVENTS_WAIT_MS, FEED_ARGUMENT_BYTES_MAX, formatCursor, parseCursor } from '@gaios/machine/caller';
 import type { AttemptOptions, Cursor, EventPage, MachineRequest } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
@@ -108,8 +109,13 @@ const pageAfter = async (
   }
   if (typeof found === 'string') throw refusals[found]({ ...machine.facts, cursor: after });
   const { events, numbers, upTo } = found;
+  // A watcher in this process asks for the next page at once, and would hold the event loop until it has caught up.
+  if (isFull(events)) await new Promise<void>((resolve) => machine.shared.clock.defer(resolve));
   return { events, cursor: formatCursor({ ...cursor, number: upTo }), ...(numbers && { numbers }) };
 };
+
+const isFull = (events: readonly Uint8Array[]): boolean =>
+  events.length >= PAGE_EVENTS_MAX || events.reduce((sum, { length }) => sum + length, 0) >= PAGE_BYTES_MAX;
 
 const isNothing = (found: Lookup): boolean =>
   typeof found !== 'string' && found.isAll && found.events.length === 0;
