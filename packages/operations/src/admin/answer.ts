@@ -105,18 +105,21 @@ export const toJson = (value: unknown): string => JSON.stringify(plain(value, []
 
 const LEFT_OUT = '(left out)';
 
-const plain = (value: unknown, within: readonly unknown[]): unknown => {
+const plain = (value: unknown, within: unknown[]): unknown => {
   if (typeof value === 'bigint') return String(value);
   if (typeof value === 'function') return undefined;
   if (typeof value !== 'object' || value === null) return value;
   if (within.length >= DEPTH_MAX || within.includes(value)) return LEFT_OUT;
-  const path = [...within, value];
+  within.push(value);
   try {
-    if (Array.isArray(value)) return value.map((each) => plain(each, path));
-    if ('toJSON' in value && typeof value.toJSON === 'function') return plain(value.toJSON(), path);
-    const fields = Object.entries(value instanceof GaiosError ? wireError(value) : value);
-    return Object.fromEntries(fields.map(([name, each]) => [name, plain(each, path)]));
+    if (Array.isArray(value)) return value.map((each) => plain(each, within));
+    if ('toJSON' in value && typeof value.toJSON === 'function') return plain(value.toJSON(), within);
+    const fields: Record<string, unknown> = { ...(value instanceof GaiosError ? wireError(value) : value) };
+    for (const name of Object.keys(fields)) fields[name] = plain(fields[name], within);
+    return fields;
   } catch {
     return LEFT_OUT;
+  } finally {
+    within.pop();
   }
 };
