@@ -45,6 +45,12 @@ export const usageOf = (pids: readonly number[]): Usage => {
   return { cpuMs, writtenBytes };
 };
 
+/** CPU time of this process, on any system. */
+export const ownCpuMs = (): number => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+};
+
 /** CPU time of this process's children that have ended. */
 export const endedChildrenCpuMs = (): number => cpuMsOf(readProc('self', 'stat') ?? '', 'children');
 

@@ -1,7 +1,7 @@
 /** Runs one piece of work once, and measures it. */
 
 import { GCProfiler, getHeapStatistics } from 'node:v8';
-import { endedChildrenCpuMs, usageOf } from '../harness/usage.ts';
+import { endedChildrenCpuMs, ownCpuMs, usageOf } from '../harness/usage.ts';
 import type { Prepare } from './row.ts';
 import { Scene, type Setting } from './scene.ts';
 
@@ -21,11 +21,6 @@ export interface Sample {
 }
 
 const TICK_MS = 4;
-
-const ownCpuMs = (): number => {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000;
-};
 
 const othersCpuMs = ({ pids }: Scene): number => endedChildrenCpuMs() + usageOf(pids).cpuMs || 0;
 

@@ -7,13 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { commandOf } from '../harness/builds.ts';
 import type { Peers } from '../harness/programs.ts';
+import { ownCpuMs } from '../harness/usage.ts';
 import { makeFolder, removeFolder } from '../harness/work-dir.ts';
 
 export interface Setting {
   readonly size: number;
   /** Scenes with the same seed draw the same inputs. */
   readonly seed: string;
-  /** For how long a row of calls makes calls before it is timed. */
+  /** The CPU time for which a row of calls makes calls before it is timed. */
   readonly warmMs: number;
   readonly peers: Peers;
   readonly parentFolder: string;
@@ -121,7 +122,7 @@ const WARM_CALLS_EACH = 10;
 const WARM_CALLS_MAX = 50_000;
 
 /**
- * Makes calls for `scene.warmMs`, and resolves with their number. The command starts a process for each call, so it never
+ * Makes calls for `scene.warmMs` of CPU time, and resolves with their number. The command starts a process for each call, so it never
  * gets warm.
  */
 export const warmUp = async (
@@ -130,9 +131,9 @@ export const warmUp = async (
   callers: number,
   call: () => unknown,
 ): Promise<number> => {
-  const endMs = performance.now() + (via === 'command' ? 0 : scene.warmMs);
+  const endMs = ownCpuMs() + (via === 'command' ? 0 : scene.warmMs);
   let count = 0;
-  for (; performance.now() < endMs && count < WARM_CALLS_MAX; count += WARM_CALLS_EACH * callers)
+  for (; ownCpuMs() < endMs && count < WARM_CALLS_MAX; count += WARM_CALLS_EACH * callers)
     await inFlight(WARM_CALLS_EACH * callers, callers, call);
   return count;
 };

@@ -177,15 +177,18 @@ const backlog: Shape = async (scene, source) => {
 };
 
 /** The size is the number of watchers, and of notices. Each notice is for one watcher. */
-const oneEach: Shape = (scene, source) => {
+const oneEach: Shape = async (scene, source) => {
   const reads = listOf(scene.size, (at) => readUpTo(source.watch(String(at + 1)), at + 1));
-  return Promise.resolve({
+  // The watchers subscribe before the work is timed. They do so in order, so one more watcher shows when that is done.
+  const last = scene.size + 1;
+  await Promise.all([readUpTo(source.watch(String(last)), last), source.post({ number: last, rows: [] })]);
+  return {
     run: async () => {
       await inFlight(scene.size, 50, (at) => source.post({ number: at + 1, rows: peopleOf(scene, 1) }));
       await Promise.all(reads);
     },
     check: async () => equal(Math.max(...(await Promise.all(reads))), 1),
-  });
+  };
 };
 
 /** A bare server has no feeds, so one watcher takes all notices. */
@@ -213,7 +216,8 @@ const rowsOf = <V extends Via>(
   throughEach(sizes, (via) => ({
     id,
     item: 'delivery',
-    isBackground: true,
+    // The watchers of large notices run in this process, and their own decoding is most of a pause.
+    isBackground: !id.endsWith('/large'),
     prepare: async (scene) => shape(scene, await open(scene, via)),
     baselines,
   }));
