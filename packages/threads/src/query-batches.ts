@@ -73,8 +73,8 @@ export class QueryBatches {
     }
   }
 
-  #sendAlone(target: Target, query: unknown, at: QueryContext): Promise<unknown> {
-    const answer = this.#call({ ...target, method: 'query', given: [query, at] });
+  #sendAlone({ incarnation, smId }: Target, query: unknown, at: QueryContext): Promise<unknown> {
+    const answer = this.#call({ incarnation, smId, method: 'query', given: [query, at] });
     this.#messagesUnderWay++;
     answer.then(this.#returned, this.#returned);
     return answer;

@@ -14,7 +14,7 @@ export class Answers extends StateMachine {
 
   override query([action, argument]: [string, never]): unknown {
     if (action === 'echo') return argument;
-    if (action === 'async echo') return Promise.all([argument]).then(([value]) => value);
+    if (action === 'async echo') return Promise.resolve([argument]).then(([value]) => value);
     if (action === 'reuse') return Object.assign(this.#reused, { value: argument });
     if (action === 'edit') return ++(argument as { count: number }).count;
     if (action === 'function') return () => {};
