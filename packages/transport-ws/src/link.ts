@@ -171,6 +171,9 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
 
   send(payload: Uint8Array): void {
     if (payload.length > this.#payloadBytesMax()) return this.#drop('too-large');
+    // While the link keeps up, a message of consensus does not pass the queue.
+    const isDirect = this.channel === 'consensus' && !this.#hold && !this.#hasMore();
+    if (isDirect && this.#active?.writable === true) return this.#active.send(payload);
     const before = this.#queue.dropped;
     this.#queue.push(payload);
     const dropped = this.#queue.dropped - before;

@@ -216,15 +216,16 @@ test(`${socketRounds} bad frames through real sockets: each ends its connection 
   });
   const { address } = addressOf(node);
   const session = 'cd'.repeat(16);
-  const connect = (channel: Channel): Promise<RawPeer> =>
-    connectRaw({ address, self: identity(2), to: 1, channel, session });
+  const connect = (channel: Channel, version: number): Promise<RawPeer> =>
+    connectRaw({ address, self: identity(2), to: 1, channel, session, versions: [version, version] });
   for (let round = 0; round < socketRounds; round++) {
     const channel: Channel = dice.pick(['consensus', 'bulk']);
-    const peer = await connect(channel);
+    const kind = dice.below(4);
+    // Only frames of wire version 2 have a checksum that shows a changed byte. Later versions leave that to TLS.
+    const peer = await connect(channel, kind < 2 ? dice.pick([2, 3]) : 2);
     const good = sealFrame({ type: frameTypes.payload, sequence: 0, body: Buffer.from('good') });
     peer.ws.send(good);
     const next = sealFrame({ type: frameTypes.payload, sequence: 1, body: Buffer.from('bad') });
-    const kind = dice.below(4);
     if (kind === 0) peer.ws.send(good);
     else if (kind === 1) {
       const unknown = (fields: FrameFields): boolean => ![1, 2, 3].includes(fields.type);

@@ -13,6 +13,7 @@ export interface RawPeerOptions {
   readonly to: number;
   readonly channel?: Channel;
   readonly session?: string;
+  readonly versions?: readonly [number, number];
 }
 
 export interface RawPeer {
@@ -22,12 +23,12 @@ export interface RawPeer {
 }
 
 export async function connectRaw(options: RawPeerOptions): Promise<RawPeer> {
-  const { address, self, to, channel = 'consensus', session } = options;
+  const { address, self, to, channel = 'consensus', session, versions = protocolVersions } = options;
   const handshake = new Handshake({
     own: {
       commits: 0,
       ...self,
-      versions: protocolVersions,
+      versions,
       cluster: 'test',
       kind: 'node',
       role: 'dialler',

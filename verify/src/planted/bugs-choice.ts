@@ -170,8 +170,8 @@ export const choiceBugs = {
     change: [
       {
         file: 'packages/transport-ws/src/frames/frame.ts',
-        find: 'if (continued(body, startChecksum(frame)) !== frame.readUInt32BE(crcAt))',
-        replace: 'if (continued(body, startChecksum(frame)) === -1)',
+        find: 'crcOf(frame, body) !== frame.readUInt32BE(crcAt)',
+        replace: 'crcOf(frame, body) === -1',
       },
     ],
     detectors: [
