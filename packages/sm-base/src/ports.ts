@@ -83,6 +83,12 @@ export interface LogStorage {
    */
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void>;
   /**
+   * Like `commit`, but blocks, and returns true when the writes are durable. A store may offer this while its disk is so
+   * fast that a promise would cost more than the wait. If it returns false, the caller passes the same writes to `commit`,
+   * which also reports any failure.
+   */
+  commitNow?(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): boolean;
+  /**
    * How many commits the store currently writes at the same time; further ones wait. Meanwhile, the caller should
    * gather more writes for its next commit. Default 1.
    */

@@ -157,6 +157,11 @@ export class SqliteLogStorage implements LogStorage {
     return this.#queue.add(writes, nodeRecord);
   }
 
+  commitNow(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): boolean {
+    const isRefused = (this.#closed ?? this.#queue.failure ?? firstInvalid(writes)) !== undefined;
+    return !isRefused && this.#queue.now(writes, nodeRecord);
+  }
+
   async nodeRecord(): Promise<Uint8Array> {
     if (this.#closed) throw new GaiosError('STORAGE_CLOSED');
     return this.#backend.nodeRecord();

@@ -117,9 +117,21 @@ export const durabilityBugs = {
     change: [
       {
         file: engine('driver/group-commit'),
-        find: '    this.#underWay.push({ gathered,',
+        find: '    this.#underWay.push(commit);',
         replace:
-          '    for (const { group, seq } of gathered) group.persisted(seq);\n    this.#underWay.push({ gathered,',
+          '    for (const { group, seq } of gathered) group.persisted(seq);\n    this.#underWay.push(commit);',
+      },
+    ],
+    detectors: [simulator],
+  },
+  'declined-commit-counts': {
+    rule: '1',
+    does: 'the runtime treats writes as durable although the storage has declined to commit them on the spot',
+    change: [
+      {
+        file: engine('driver/group-commit'),
+        find: 'storage.commitNow?.(writes, nodeRecord) === true',
+        replace: 'storage.commitNow?.(writes, nodeRecord) !== undefined',
       },
     ],
     detectors: [simulator],

@@ -76,9 +76,12 @@ class Rig {
     [];
   readonly driver: Driver;
   failed: unknown;
+  isFast = false;
 
   constructor(limits = { payloadBytesMax: 1000, bulkBytes: 200 }) {
     const storage = {
+      commitNow: (writes: readonly GroupWrite[]) =>
+        this.isFast && this.happened.push(`commit of ${writes.length} on the spot`) > 0,
       commit: (writes: readonly GroupWrite[]) =>
         new Promise<void>((resolve, reject) => {
           this.happened.push(
@@ -277,4 +280,26 @@ describe('outbox', () => {
       'to 2 bulk: Accept',
     ]);
   });
+});
+
+test('on a fast disk, the votes leave right after the commit, and a further commit waits for the event loop', async () => {
+  const rig = new Rig();
+  rig.isFast = true;
+  const group = rig.group(1);
+  const sends = [0, 1].map((after) => ({ to: 2, gid: 1, message: ask, after }));
+  group.effects.push({ ...nothing, write: write(1), sends, chosen: chosen(1), chosenAfter: 1 });
+  group.chosen = () => {
+    group.effects.push({ ...nothing, write: write(2) });
+    rig.driver.mark(group);
+    rig.clock.defer(() => rig.happened.push('next round'));
+  };
+  rig.driver.mark(group);
+  await rig.clock.settle();
+  expect(rig.happened).toEqual([
+    'to 2 consensus: AskForLearn',
+    'commit of 1 on the spot',
+    'to 2 consensus: AskForLearn',
+    'next round',
+    'commit of 1 on the spot',
+  ]);
 });

@@ -4,11 +4,12 @@
  * commit, and all messages for a peer into one payload, or two (coalescing.ts). There is no timer.
  *
  * An effect that names a write waits until that write is durable (docs/internals/invariants.md, "Ordering rules").
- * Payloads are sent before the commit starts, so that the disks of the followers work at the same time as this one.
+ * Payloads are sent before the commit starts, so that the disks of the followers work at the same time as this one. A
+ * commit starts once in each round of the event loop. On a fast disk it ends on the spot, and the votes leave at once.
  */
 
 import type { Clock } from '@gaios/sm-base';
-import type { Effects } from '@gaios/core';
+import { appended, NONE, type Effects } from '@gaios/core';
 import type { Coalescing } from './coalescing.ts';
 import type { GroupCommit, Committer } from './group-commit.ts';
 import type { DurabilityQueue } from './durability-queue.ts';
@@ -40,13 +41,13 @@ export class Driver {
   readonly #clock: Clock;
   /** Called at the end of each turn, so that the watch over the peers notices pauses. */
   readonly #observe: (nowMs: number) => void;
-  #marked: Driven[] = [];
-  #later: Driven[] = [];
+  #marked: readonly Driven[] = NONE;
+  #later: readonly Driven[] = NONE;
   /** The group in whose turn the slice ran out. It goes last in the next turn, so that the groups take turns. */
   #usedUp: Driven | undefined;
   #scheduled = false;
   /**
-   * Whether a callback of the clock is pending. That of a flushed turn serves the next turn. With one for each, they
+   * Whether a callback of the clock is pending, or is running. That of a flushed turn serves the next turn. With one for each, they
    * would add up, and ever more turns would run in one round of the event loop.
    */
   #deferred = false;
@@ -81,12 +82,12 @@ export class Driver {
     this.begin();
     if (group.marked) return;
     group.marked = true;
-    this.#marked.push(group);
+    this.#marked = appended(this.#marked, group);
   }
 
   /** The group has more to do, but in the next turn. Other groups, and the commit of this turn, come first. */
   markLater(group: Driven): void {
-    this.#later.push(group);
+    this.#later = appended(this.#later, group);
     this.begin();
   }
 
@@ -103,6 +104,10 @@ export class Driver {
     this.turn++;
     this.nowMs = this.#clock.monotonicMs();
     this.wallMs = this.#clock.wallMs();
+    this.#defer();
+  }
+
+  #defer(): void {
     if (this.#deferred) return;
     this.#deferred = true;
     this.#clock.defer(this.#onDeferred);
@@ -111,7 +116,7 @@ export class Driver {
   /**
    * Ends the turn at once. Used for a finished commit and for the votes of many groups, which come alone: to wait for
    * another round of the event loop would gain nothing. Votes that waited for the commit are sent before anything else is
-   * done.
+   * done. What the turn writes waits for the commit of this round of the event loop.
    */
   flush(): void {
     if (this.#ending || this.#stopped) return;
@@ -133,19 +138,32 @@ export class Driver {
   /** No turn follows. */
   stop(): void {
     this.#stopped = true;
-    this.#marked = [];
-    this.#later = [];
+    this.#marked = NONE;
+    this.#later = NONE;
     this.outbox.discard();
   }
 
   readonly #onDeferred = (): void => {
-    this.#deferred = false;
     this.#hurried = false;
     // This turn has a slice of its own. Flushed turns and the promises of machines share another, until the next round.
     this.slice.renew();
-    this.#endIfScheduled();
+    try {
+      this.#endIfScheduled();
+      if (!this.#stopped && this.commits.start()) this.#committed();
+    } finally {
+      this.#deferred = false;
+      if (this.#scheduled) this.#defer();
+    }
     this.slice.renew();
   };
+
+  /** The commit has ended on the spot. The votes leave first. Then the node executes, for which no other node waits. */
+  #committed(): void {
+    if (this.#stopped) return;
+    this.outbox.ship();
+    this.#endIfScheduled();
+    if (!this.commits.isIdle) this.begin();
+  }
 
   readonly #endIfScheduled = (): void => {
     if (this.#scheduled) this.#end();
@@ -164,10 +182,9 @@ export class Driver {
     // In this order, so that a leader that steps down does not release its ballot before its last proposal arrives.
     this.#coalescing.ship();
     this.outbox.ship();
-    this.commits.start();
     this.#observe(this.nowMs);
     const later = this.#later;
-    this.#later = [];
+    this.#later = NONE;
     const usedUp = this.#usedUp;
     this.#usedUp = undefined;
     for (const group of later) if (group !== usedUp) this.mark(group);
@@ -177,7 +194,7 @@ export class Driver {
 
   #round(): void {
     const groups = this.#marked;
-    this.#marked = [];
+    this.#marked = NONE;
     for (const group of groups) {
       group.marked = false;
       const wasOver = this.slice.isOver;

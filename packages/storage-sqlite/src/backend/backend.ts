@@ -12,6 +12,10 @@ export interface Backend {
   /** As far as this thread knows. */
   readonly commits: number;
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void>;
+  /** Commits before it returns. Returns false if it cannot, or if it has failed. `commit` then fails in the same way. */
+  commitNow?(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined): boolean;
+  /** Whether `maintain` has anything to do after `commitNow`. */
+  readonly needsMaintenance?: boolean;
   /** How many commits may be in flight now. */
   readonly commitsAtOnce: number;
   /** See `LogStorage.diskMs`. */
@@ -63,6 +67,17 @@ export class MainThreadBackend implements Backend {
       });
       this.#blockedMs = performance.now() - sinceMs;
     });
+  }
+
+  commitNow(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined): boolean {
+    const sinceMs = performance.now();
+    if (!this.#engine.commitNow(writes, nodeRecord)) return false;
+    this.#blockedMs = performance.now() - sinceMs;
+    return true;
+  }
+
+  get needsMaintenance(): boolean {
+    return this.#engine.needsMaintenance;
   }
 
   maintain(): void {

@@ -26,10 +26,12 @@ interface WaitingCommit {
   readonly reject: (error: GaiosError) => void;
 }
 
+type Committing = Pick<Backend, 'commit' | 'commitNow' | 'commitsAtOnce' | 'maintain' | 'needsMaintenance'>;
+
 export class CommitQueue {
   /** The error of the first commit that failed. No commit is accepted after it. */
   failure: GaiosError | undefined;
-  readonly #backend: Pick<Backend, 'commit' | 'commitsAtOnce' | 'maintain'>;
+  readonly #backend: Committing;
   readonly #waiting: WaitingCommit[] = [];
   /** Number of transactions. */
   #inFlight = 0;
@@ -40,13 +42,24 @@ export class CommitQueue {
   #toRun = 0;
   #whenIdle: () => void = () => {};
 
-  constructor(backend: Pick<Backend, 'commit' | 'commitsAtOnce' | 'maintain'>) {
+  constructor(backend: Committing) {
     this.#backend = backend;
   }
 
   /** Resolves when the commit is durable. Commits resolve in call order. */
   add(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void> {
     return this.#enqueue(writes, nodeRecord);
+  }
+
+  /** Commits past the queue, if that is empty. See `LogStorage.commitNow`. */
+  now(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined): boolean {
+    if (this.#toRun + this.#inFlight + this.#waiting.length > 0) return false;
+    if (this.#backend.commitNow?.(writes, nodeRecord) !== true) return false;
+    if (this.#backend.needsMaintenance === true) {
+      this.#toRun++;
+      setImmediate(this.#goOn);
+    }
+    return true;
   }
 
   /** Runs `instead` in its turn, with nothing else in flight. For writes that depend on the stored state. */

@@ -248,6 +248,31 @@ export class Engine {
   }
 
   /**
+   * Like `commitThen` on a fast disk, without a callback. Returns false if the disk is slow, if another commit is in flight,
+   * or if this one or an earlier one has failed. `commitThen` throws such a failure.
+   */
+  commitNow(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined): boolean {
+    if (this.#sync.isSlow || (this.#inFlight.last ?? this.#failure ?? this.#shortage) !== undefined)
+      return false;
+    if (writes.length === 0 && nodeRecord === undefined) return true;
+    try {
+      const frame = this.#append(writes, nodeRecord);
+      if (this.#isDurable()) this.#sync.timed(this.#journal.descriptorOf(frame));
+      this.#settle(frame);
+      this.#witness.recordSoon(frame.commit);
+      return true;
+    } catch (error) {
+      this.#fail(error);
+      return false;
+    }
+  }
+
+  /** Whether `maintain` may have anything to do. */
+  get needsMaintenance(): boolean {
+    return this.#isFlushDue() || this.#reclaimable.mayBeDue || this.#isToTurn();
+  }
+
+  /**
    * How many commits may be in flight now. More than one pays off only on a slow disk. It must be one when the journal
    * is about to turn to its other file, and during a compaction: the records that compaction adds to a commit may be
    * the subject of another commit in flight.
@@ -294,7 +319,7 @@ export class Engine {
   maintain(): void {
     if (this.#failure) return;
     try {
-      this.#goOn();
+      while (this.#isFlushDue()) this.#background.step();
       this.#reclaimable.review(() => this.#segmentBytes);
       const isReclaiming = this.#reclaimable.isDue;
       if (isReclaiming) this.#background.hurry(() => this.maintain());
@@ -457,7 +482,7 @@ export class Engine {
   }
 
   /** How full the journal file is. At 1 or more it is time to turn to the other one. */
-  get #fill(): number {
+  #fill(): number {
     return this.#journal.fillWith(this.#memtable.groupCount);
   }
 
@@ -465,15 +490,15 @@ export class Engine {
    * This buffer may grow while the previous one is still being flushed. Waiting for the flush would block all commits.
    */
   #isToTurn(): boolean {
-    const isDue = this.#fill >= 1 || this.#reclaimable.isDue;
+    const isDue = this.#fill() >= 1 || this.#reclaimable.isDue;
     return isDue && (!this.#background.isBusy || this.#journal.isFull);
   }
 
-  /** Advances the flush just enough to stay ahead of the journal. The work is in proportion to the commits. */
-  #goOn(): void {
-    const isDue = ({ progress }: Flush): boolean => progress === 1 || progress <= flushLead * this.#fill;
-    while (this.#background.isReady && this.#flush !== undefined && isDue(this.#flush))
-      this.#background.step();
+  /** The flush advances just enough to stay ahead of the journal, so its work is in proportion to the commits. */
+  #isFlushDue(): boolean {
+    if (!this.#background.isReady || this.#flush === undefined) return false;
+    const { progress } = this.#flush;
+    return progress === 1 || progress <= flushLead * this.#fill();
   }
 
   get #segmentBytes(): number {

@@ -22,6 +22,10 @@ export class Reclaimable {
     return this.#isDue;
   }
 
+  get mayBeDue(): boolean {
+    return this.#isDue || !this.#isReviewed;
+  }
+
   note(writes: readonly GroupWrite[]): void {
     for (const { groupIdx, drop, deleteBelow } of writes) {
       if (drop === undefined && deleteBelow === undefined) continue;

@@ -73,11 +73,17 @@ export class LogSync {
     this.#waitedMs = this.#calls.nowMs() - sinceMs;
   }
 
+  /** Like `now`, for the sync of a commit, whose time tells whether the disk is slow. */
+  timed(descriptor: number): void {
+    const sinceMs = this.#beginMs();
+    this.now(descriptor);
+    this.#took(this.#calls.nowMs() - sinceMs);
+  }
+
   /** Calls back when everything written so far is durable. On a fast disk, that is before this method returns. */
   run(descriptor: number, done: (error: unknown) => void): void {
-    const sinceMs = this.#calls.nowMs() - this.#waitedMs;
-    this.#waitedMs = 0;
     if (this.isSlow) {
+      const sinceMs = this.#beginMs();
       this.later(descriptor, (error) => {
         if (error === null) this.#took(this.#calls.nowMs() - sinceMs);
         done(error ?? undefined);
@@ -85,13 +91,18 @@ export class LogSync {
       return;
     }
     try {
-      this.now(descriptor);
+      this.timed(descriptor);
     } catch (error) {
       done(error);
       return;
     }
-    this.#took(this.#calls.nowMs() - sinceMs);
     done(undefined);
+  }
+
+  #beginMs(): number {
+    const sinceMs = this.#calls.nowMs() - this.#waitedMs;
+    this.#waitedMs = 0;
+    return sinceMs;
   }
 
   #took(durationMs: number): void {

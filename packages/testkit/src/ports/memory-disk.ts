@@ -61,6 +61,8 @@ export class MemoryDisk {
   written = 0;
   /** How long each transaction takes, ms; needs a clock. Default 0. */
   delayMs: () => number = () => 0;
+  /** @internal A commit whose delay is below this ends on the spot, as on a fast real disk. */
+  onTheSpotMs = 0;
   /** Number of transactions that may be under way at once. They still become durable in order. */
   commitsAtOnce = 1;
   /**
@@ -175,9 +177,14 @@ export class MemoryDisk {
     return this.#faults.has(commit);
   }
 
+  /** @internal */
+  hangsAt(commit: number): boolean {
+    return commit >= this.#hangFrom;
+  }
+
   /** @internal Calls back at once, or on `resume` if the disk hangs. */
   whenAwake(commit: number, go: () => void): void {
-    if (commit >= this.#hangFrom) this.#resume.push(go);
+    if (this.hangsAt(commit)) this.#resume.push(go);
     else go();
   }
 

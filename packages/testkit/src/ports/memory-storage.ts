@@ -60,6 +60,8 @@ export class MemoryLogStorage implements LogStorage {
   #failure: GaiosError | undefined;
   #state: 'open' | 'closing' | 'closed' | 'crashed' = 'open';
   #whenIdle: (() => void)[] = [];
+  /** The delay that `commitNow` has drawn for the next transaction, and has found too long. */
+  #drawnMs: number | undefined;
 
   private constructor(disk: MemoryDisk, options: MemoryStorageOptions, created: boolean) {
     this.#disk = disk;
@@ -105,6 +107,20 @@ export class MemoryLogStorage implements LogStorage {
       this.#waiting.push({ number, writes, nodeRecord, checksums: checksumsOf(writes), resolve, reject });
       this.#next();
     });
+  }
+
+  commitNow(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): boolean {
+    const disk = this.#disk;
+    const isBusy = this.#underWay.length + this.#waiting.length > 0;
+    if (disk.onTheSpotMs === 0 || isBusy || this.#state !== 'open' || this.#failure) return false;
+    const number = disk.commits + 1;
+    if (disk.faultAt(number) || disk.hangsAt(number) || this.#lackOfRoom([{ number, writes }])) return false;
+    this.#drawnMs = disk.delayMs();
+    if (this.#drawnMs >= disk.onTheSpotMs) return false;
+    this.#drawnMs = undefined;
+    disk.commits++;
+    disk.apply(writes, nodeRecord);
+    return true;
   }
 
   nodeRecord(): Promise<Uint8Array> {
@@ -167,7 +183,8 @@ export class MemoryLogStorage implements LogStorage {
     this.#underWay.push(transaction);
     const last = transaction.commits.at(-1)!;
     const finish = (): void => this.#disk.whenAwake(last.number, () => this.#finish(transaction));
-    const delayMs = this.#disk.delayMs();
+    const delayMs = this.#drawnMs ?? this.#disk.delayMs();
+    this.#drawnMs = undefined;
     if (this.#clock && delayMs > 0) this.#clock.setTimer(delayMs, finish);
     else if (this.#clock) this.#clock.defer(finish);
     else void Promise.resolve().then(finish);
@@ -190,7 +207,7 @@ export class MemoryLogStorage implements LogStorage {
     else for (const commit of done) commit.resolve();
   }
 
-  #lackOfRoom(commits: readonly PendingCommit[]): CommitFault | undefined {
+  #lackOfRoom(commits: readonly Pick<PendingCommit, 'number' | 'writes'>[]): CommitFault | undefined {
     const { bytesMax } = this.#disk;
     if (bytesMax === Infinity) return undefined;
     const records = commits.flatMap(({ writes }) => writes.flatMap((write) => write.records ?? []));

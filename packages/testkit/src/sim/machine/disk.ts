@@ -46,6 +46,7 @@ export class SimDisk extends MemoryDisk {
     this.#random = random;
     this.#written = written;
     this.delayMs = () => this.slowness * random.between(0.2, 1);
+    this.onTheSpotMs = 0.5;
   }
 
   override faultAt(commit: number): boolean {
@@ -183,6 +184,8 @@ const withoutSupport = (record: Uint8Array): Uint8Array =>
 /** The storage port of one process. */
 export class SimStorage implements LogStorage {
   readonly #parts: SimStorageParts;
+  /** The crash that `commitNow` has found, and has left to `commit`. */
+  #crash: CrashAtCommit | undefined;
 
   constructor(parts: SimStorageParts) {
     this.#parts = parts;
@@ -208,9 +211,16 @@ export class SimStorage implements LogStorage {
     const { inner, process, disk, takeCrash, die } = this.#parts;
     if (!process.call()) return new Promise(() => {});
     const committed = inner.commit(writes, nodeRecord);
-    const crash = takeCrash(disk.commits);
+    const crash = this.#crash ?? takeCrash(disk.commits);
     if (crash !== undefined) die(crash.underWay);
     return committed;
+  }
+
+  commitNow(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): boolean {
+    const { inner, process, disk, takeCrash } = this.#parts;
+    if (!process.survivesCall) return false;
+    this.#crash ??= takeCrash(disk.commits + 1);
+    return this.#crash === undefined && inner.commitNow(writes, nodeRecord) && process.call();
   }
 
   nodeRecord(): Promise<Uint8Array> {

@@ -69,6 +69,11 @@ export class Process {
     this.#callsLeft = calls - 1;
   }
 
+  /** Whether the next `call` will return true. */
+  get survivesCall(): boolean {
+    return !this.#dead && this.#callsLeft > 0;
+  }
+
   kill(): void {
     this.#dead = true;
     this.#waiting.length = 0;
