@@ -135,9 +135,9 @@ export const executionBugs = {
     change: [
       {
         file: engine('execution/executor'),
-        find: 'const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);',
+        find: 'const instance = this.#parts.state.openRuns(next.instanceId, next.value, next.ballot, next.checksum);',
         replace:
-          'if (next.instanceId === this.#parts.chosenUpTo + 1) this.#parts.state.table.clear();\n    const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);',
+          'if (next.instanceId === this.#parts.chosenUpTo + 1) this.#parts.state.table.clear();\n    const instance = this.#parts.state.openRuns(next.instanceId, next.value, next.ballot, next.checksum);',
       },
     ],
     detectors: [simulator],
@@ -263,6 +263,26 @@ export const executionBugs = {
         replace:
           'const own: ProposeResult = { instanceId, batchIndex, result: index > 0 ? pending.results?.[index - 1]?.result : result };',
       },
+    ],
+    detectors: [simulator],
+  },
+  'results-of-a-run-reversed': {
+    rule: 'outcome',
+    does: 'the calls that a node makes in one turn get their results in the reverse order',
+    change: [
+      {
+        file: engine('requests/proposals'),
+        find: 'pending.resolve(results === undefined ? index : 0,',
+        replace: 'pending.resolve(results === undefined ? pending.requests.length - 1 - index : 0,',
+      },
+    ],
+    detectors: [simulator],
+  },
+  'one-value-for-a-run': {
+    rule: 'outcome',
+    does: 'the operations that follow each other in an instance all get the value of the first',
+    change: [
+      { file: engine('execution/replay-state'), find: '  operation.value = values[at]!;\n', replace: '' },
     ],
     detectors: [simulator],
   },

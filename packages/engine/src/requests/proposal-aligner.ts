@@ -18,7 +18,13 @@ import type { Deadlines, Due } from '../util/deadlines.ts';
 /** With fewer groups in a turn, sharing saves too little to be worth a wait. */
 const GROUPS_MIN = 8;
 /** How long the first group may take. If it takes longer, the network or the disks limit the rate, and not the CPU. */
-const FIRST_MAX_MS = 10;
+const FIRST_MS = 10;
+/**
+ * On a slow or busy host, the first group may take this many times as long as the turn in which the groups have proposed,
+ * up to `FIRST_MAX_MS`. The other nodes need their time for the same groups, and aligning saves most where CPU time is short.
+ */
+const FIRST_TURNS = 10;
+const FIRST_MAX_MS = 50;
 /** The slowest group of a round may take this many times as long as the fastest. Groups that other nodes lead need that time. */
 const SLOWER_MAX = 5;
 
@@ -32,6 +38,8 @@ export interface ProposalAlignerParts {
 /** The round of consensus that follows a turn in which many groups have proposed. */
 interface Round {
   readonly startMs: number;
+  /** How long its first group may take. */
+  readonly firstMaxMs: number;
   readonly groupCount: number;
   /** The groups that have had nothing chosen yet. */
   readonly awaited: Set<number>;
@@ -68,19 +76,20 @@ export class ProposalAligner implements Due {
 
   chosen(groupIdx: number): void {
     if (this.#round === undefined) return;
-    const { startMs, groupCount, awaited } = this.#round;
+    const { startMs, firstMaxMs, groupCount, awaited } = this.#round;
     const isFirst = awaited.size === groupCount;
     if (!awaited.delete(groupIdx) || !isFirst) return;
     const { clock, deadlines } = this.#parts;
-    deadlines.set(this, startMs + SLOWER_MAX * Math.min(clock.monotonicMs() - startMs, FIRST_MAX_MS));
+    deadlines.set(this, startMs + SLOWER_MAX * Math.min(clock.monotonicMs() - startMs, firstMaxMs));
   }
 
-  turnEnded(): void {
+  /** `turnMs`: when the turn began. */
+  turnEnded(turnMs: number): void {
     if (this.#round?.awaited.size === 0) {
       this.#wasQuick = true;
       return this.release();
     }
-    if (this.#proposing.length >= GROUPS_MIN) this.#beginRound(new Set(this.#proposing));
+    if (this.#proposing.length >= GROUPS_MIN) this.#beginRound(new Set(this.#proposing), turnMs);
     this.#proposing = NONE;
   }
 
@@ -96,11 +105,12 @@ export class ProposalAligner implements Due {
     for (const released of this.#waiting.splice(0)) released();
   }
 
-  #beginRound(awaited: Set<number>): void {
+  #beginRound(awaited: Set<number>, turnMs: number): void {
     const { clock, deadlines, tuning } = this.#parts;
     if (awaited.size < GROUPS_MIN || tuning.announceDelayMs === 0) return;
     const startMs = clock.monotonicMs();
-    this.#round = { startMs, groupCount: awaited.size, awaited };
-    deadlines.set(this, startMs + FIRST_MAX_MS);
+    const firstMaxMs = Math.min(Math.max(FIRST_MS, FIRST_TURNS * (startMs - turnMs)), FIRST_MAX_MS);
+    this.#round = { startMs, firstMaxMs, groupCount: awaited.size, awaited };
+    deadlines.set(this, startMs + firstMaxMs);
   }
 }

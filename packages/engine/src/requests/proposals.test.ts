@@ -7,6 +7,7 @@ import { SMCtx } from '@gaios/sm-base';
 import type { ProposalRequest } from '@gaios/core';
 import type { EngineEvents, ProposeOptions } from '../api/types.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
+import { Uncopyable } from '../util/plain-copy.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { ValueSources } from '../links/value-sources.ts';
 import { ProposalAligner } from './proposal-aligner.ts';
@@ -23,12 +24,15 @@ const limits = {
   overloadIntervalMs: 250,
   windowInstances: 64,
   batchCount: 1_000,
+  batchBytes: 512 * 1024,
 };
 
 let clock: VirtualClock;
 let proposals: Proposals;
 let nextSeq: number;
 let group: { groupIdx: number };
+/** How many proposals the replica has got in each of its calls. */
+let units: number[];
 let fate: 'sent' | 'never-sent';
 /** The results and error codes of the calls that have ended, by first seq. */
 let ends: Map<number, unknown>;
@@ -36,6 +40,7 @@ let ends: Map<number, unknown>;
 beforeEach(() => {
   clock = new VirtualClock();
   nextSeq = 1;
+  units = [];
   fate = 'sent';
   ends = new Map();
   const driver = {
@@ -46,6 +51,7 @@ beforeEach(() => {
   };
   const replica = {
     propose(requests: readonly ProposalRequest[]) {
+      units.push(requests.length);
       nextSeq += requests.length;
       return nextSeq - requests.length;
     },
@@ -69,6 +75,7 @@ beforeEach(() => {
     links: { toVoters: () => [], whenDelivered: () => {} },
     budget: new ByteBudget(1e6),
     valueSources: new ValueSources(1_000),
+    markDirty: () => {},
     group,
     replica,
     driver,
@@ -90,6 +97,7 @@ const start = (size = 1, options: ProposeOptions = {}, contexts: readonly SMCtx[
     (result) => ends.set(seq, result),
     (error: { code: string }) => ends.set(seq, error.code),
   );
+  proposals.release();
   return seq;
 };
 const execute = (seq: number, result: unknown = `r${seq}`): void => proposals.executed(seq, seq, 0, result);
@@ -191,7 +199,66 @@ test.each([
   async (groupIdx, was, outcome) => {
     [group.groupIdx, fate] = [groupIdx, was];
     const call = proposals.start({ requests: [request], contexts: [], single: true, options: {} });
+    proposals.release();
     proposals.skipped(1, 'unbound');
     await expect(call).rejects.toMatchObject({ code: 'NOT_A_MEMBER', outcome });
   },
 );
+
+describe('the plain calls of one turn', () => {
+  const call = (options: ProposeOptions = {}, contexts: readonly SMCtx[] = [], payload = request.payload) =>
+    proposals
+      .start({ requests: [{ smId: 1, payload }], contexts, single: true, options })
+      .catch((error: unknown) => error);
+
+  test('go to the replica together, and each gets its own outcome', async () => {
+    const context = new SMCtx(1);
+    const calls = [call(), call(), call({}, [context]), call(), call()];
+    expect([units, proposals.pending, proposals.calls]).toEqual([[], 5, 5]);
+    proposals.release();
+    expect([units, proposals.contextOf(2), proposals.contextOf(3)]).toEqual([[5], undefined, context]);
+    execute(1);
+    proposals.skipped(2, 'reused');
+    execute(3);
+    execute(4, Object.assign(Object.create(Uncopyable.prototype), { detail: 'a function', facts: {} }));
+    expect([waiting(), proposals.pending, proposals.calls]).toEqual([[5], 1, 1]);
+    execute(5);
+    const [reused, lost] = [{ code: 'REQUEST_ID_REUSED' }, { code: 'RESULT_LOST' }];
+    expect(await Promise.all(calls)).toMatchObject([own(1), reused, own(3), lost, own(5)]);
+    expect([context.result, proposals.pending, proposals.calls]).toEqual(['r3', 0, 0]);
+  });
+
+  test('keep their order among calls with a signal or another timeout, which go alone', () => {
+    const { signal } = new AbortController();
+    for (const options of [{}, {}, { signal }, {}, { timeoutMs: 5 }, {}, {}, {}]) void call(options);
+    proposals.release();
+    expect(units).toEqual([2, 1, 1, 1, 3]);
+  });
+
+  test('time out with an error for each, except those that were executed', async () => {
+    const calls = [call(), call(), call()];
+    proposals.release();
+    execute(1);
+    await clock.advance(limits.timeoutMs + 1);
+    const [first, second, third] = await Promise.all(calls);
+    const timeout = { code: 'TIMEOUT', outcome: 'unknown' };
+    expect([first, second, third]).toMatchObject([own(1), timeout, timeout]);
+    expect([second === third, proposals.pending, proposals.calls]).toEqual([false, 0, 0]);
+  });
+
+  test('are not executed if the node closes before the turn ends', async () => {
+    const calls = [call(), call()];
+    proposals.endAll('CLOSED');
+    proposals.release();
+    const closed = { code: 'CLOSED', outcome: 'not-executed' };
+    expect(await Promise.all(calls)).toMatchObject([closed, closed]);
+    expect([units, proposals.pending, proposals.calls]).toEqual([[], 0, 0]);
+  });
+
+  test('are refused at the same bound as calls that come alone', async () => {
+    const payload = new Uint8Array(10_000 - 48);
+    const calls = Array.from({ length: 103 }, () => call({}, [], payload));
+    expect(proposals.pending).toBe(100);
+    for (const refused of calls.slice(100)) expect(await refused).toMatchObject({ code: 'OVERLOADED' });
+  });
+});
