@@ -6,14 +6,13 @@
 
 import type { CheckpointMessage, CheckpointMessageMap, FailReason } from '@gaios/checkpoint';
 import type { FactMessage, FactMessageMap } from '@gaios/config-sm';
-import type { CoalescedMessage, RowMessage, RowMessageMap } from '@gaios/core';
+import type { RowMessage, RowMessageMap } from '@gaios/core';
 import type { LeadMessage, LeadMessageMap, PairMessage, PairMessageMap } from '@gaios/master';
 import { SENTENCE_LENGTH_MAX } from '@gaios/sm-base/internal';
 import { gaios } from '#proto';
 import { type AutopilotMessage, type AutopilotMessageMap, type Phase } from './node-messages/autopilot.ts';
 import { type Body, bodyOf } from './bodies.ts';
 import type { ClientUrlMessage } from './node-messages/client-url.ts';
-import { coalescedCodecs } from './coalesced-codecs.ts';
 import {
   ballotOrNone,
   boot,
@@ -73,7 +72,6 @@ export type NodeMessage =
   | FactMessage
   | CheckpointMessage
   | RowMessage
-  | CoalescedMessage
   | ForwardMessage
   | ClientUrlMessage
   | DiskSpaceMessage
@@ -360,7 +358,6 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'facts'
     | 'checkpoint'
     | 'rows'
-    | 'coalesced'
     | 'forward'
     | 'clients'
     | 'space'
@@ -402,7 +399,6 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('probe', probeSpecs),
   ...rowsOf('autopilot', autopilotSpecs),
   ...rowsOf('flow', flowSpecs),
-  ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;
 
 export const nodeMessageKinds = Object.keys(nodeRows) as readonly NodeMessageKind[];

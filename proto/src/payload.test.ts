@@ -161,6 +161,31 @@ describe('round trip', () => {
     );
   });
 
+  // Nodes of 0.12.0 read and write these two messages with the generated code.
+  test.each(anyCoalescedKind)('%s has the bytes that the schema gives it', (kind) => {
+    fc.assert(
+      fc.property(coalescedMessageOf(kind), (message) => {
+        const steps = message.proposals ?? message.votes;
+        const columns = {
+          groups: steps.map(({ groupIdx }) => groupIdx),
+          gids: steps.map(({ gid }) => gid),
+          ballots: steps.map(({ step }) => step.ballot),
+          instanceIds: steps.map(({ step }) => step.instanceId),
+          checksums: steps.map(({ step }) => step.checksum),
+        };
+        const [lives, values] = [steps.map(({ life }) => life), steps.map(({ step }) => step.value)];
+        const wire =
+          kind === 'CoalescedAccept'
+            ? { coalescedAccept: { ...columns, lives, values } }
+            : { coalescedAcceptReply: { ...columns, proposer: Buffer.from(message.proposer, 'hex') } };
+        const generated = Buffer.from(gaios.v1.Payload.encode(wire).finish());
+        expect(Buffer.from(encodePayload({ kind: 'coalesced', message }))).toEqual(generated);
+        for (let length = 2; length < Math.min(generated.length, 200); length++)
+          expect(() => decodePayload(generated.subarray(0, length))).toThrow(WireError);
+      }),
+    );
+  });
+
   test('Stalls', () => {
     const [groupIdx, smId, instanceId] = [fc.nat(9_999), fc.nat(2 ** 31), fc.nat()];
     const cause = fc.nat(2 ** 32 - 1);
@@ -308,7 +333,6 @@ describe('round trip', () => {
       'SteadyLinks',
       'Priorities',
       ...[...flowMessages, ...probeMessages, ...autopilotMessages].map(({ kind }) => kind),
-      ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());
   });
@@ -434,14 +458,12 @@ describe('refused', () => {
     ];
     expect(reasons({})).toEqual(['accepted', 'accepted']);
     const longer = Object.entries(one).map(([name, list]) => ({ [name]: [...list, ...list] }));
-    for (const more of longer)
-      expect(reasons(more)).toEqual([
-        'the lists of CoalescedAccept differ in length',
-        'the lists of CoalescedAcceptReply differ in length',
-      ]);
+    const uneven = expect.stringMatching(/does not have one element for each group/);
+    for (const more of longer) expect(reasons(more)).toEqual([uneven, uneven]);
     for (const more of [{ lives: [0, 0] }, { values: [...proposals.values, ...proposals.values] }])
-      expect(reasons(more)[0]).toBe('the lists of CoalescedAccept differ in length');
-    expect(reasons({ instanceIds: [] })).toEqual(Array(2).fill('instanceIds is empty'));
+      expect(reasons(more)[0]).toEqual(uneven);
+    expect(reasons({ instanceIds: [] })).toEqual(Array(2).fill('instanceIds is missing'));
+    expect(reasons({ values: [] })[0]).toBe('values is missing');
   });
 
   // Their decoders are written by hand, so no table ensures that all fields are checked.

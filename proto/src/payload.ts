@@ -13,6 +13,7 @@ import type protobuf from 'protobufjs/minimal.js';
 import { gaios } from '#proto';
 import { firstTag } from './bodies.ts';
 import { encodeChunk } from './chunk.ts';
+import { decodeCoalesced, encodeCoalesced, isCoalesced } from './coalesced.ts';
 import type { ClientUrlMessage } from './node-messages/client-url.ts';
 import { counter, gid, group, unsigned32 } from './fields.ts';
 import type { AutopilotMessage } from './node-messages/autopilot.ts';
@@ -73,6 +74,7 @@ const writeMessages = (messages: readonly GroupMessage[], writer: protobuf.Write
 
 /** Copies each value once, into the payload. */
 export const encodePayload = (payload: PeerPayload): Uint8Array => {
+  if (payload.kind === 'coalesced') return encodeCoalesced(payload.message);
   if (payload.kind === 'messages') return write((writer) => writeMessages(payload.messages, writer));
   const { message } = payload;
   if (message.kind === 'SendFile' || message.kind === 'Fragment') return encodeChunk(message);
@@ -87,7 +89,15 @@ export const encodePayload = (payload: PeerPayload): Uint8Array => {
 export const decodePayload = (bytes: Uint8Array): DecodedPayload => {
   if (bytes.length > PAYLOAD_BYTES_MAX)
     throw new WireError(`${bytes.length} bytes are too many for a payload`);
+  return isCoalesced(bytes)
+    ? { kind: 'coalesced', message: decodeCoalesced(bytes), skipped: 0 }
+    : decodeGenerated(bytes);
+};
+
+const decodeGenerated = (bytes: Uint8Array): DecodedPayload => {
   const wire = parse(bytes, gaios.v1.Payload);
+  if (wire.coalescedAccept ?? wire.coalescedAcceptReply)
+    throw new WireError('the step of many groups is not a whole payload');
   // Absent fields are not own properties of the decoded object.
   const present = Object.keys(wire)
     .filter((name) => name !== 'messages')

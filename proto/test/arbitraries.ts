@@ -4,8 +4,6 @@ import {
   type CoalescedMessage,
   type CoalescedMessageKind,
   type CoalescedMessageOf,
-  coalescedAccept,
-  coalescedReply,
   makeBallot,
   type Message,
   type MessageKind,
@@ -344,14 +342,13 @@ export const forwardMessageOf = (kind: ForwardMessageKind): Arbitrary<ForwardMes
 
 const groupVote = { groupIdx, gid: counter };
 const vote = { instanceId, ballot, checksum };
-/** Built from whole steps, since all lists have the same length. */
 const byCoalescedKind: { readonly [K in CoalescedMessageKind]: Arbitrary<CoalescedMessageOf<K>> } = {
   CoalescedAccept: few(record({ ...groupVote, life: checksum, step: record({ ...vote, value }) }), 1).map(
-    coalescedAccept,
+    (proposals) => ({ kind: 'CoalescedAccept', proposals }),
   ),
   CoalescedAcceptReply: fc
     .tuple(proposer, few(record({ ...groupVote, step: record(vote) }), 1))
-    .map(([to, votes]) => coalescedReply(to, votes)),
+    .map(([to, votes]) => ({ kind: 'CoalescedAcceptReply', proposer: to, votes })),
 };
 
 export const anyCoalescedKind = Object.keys(byCoalescedKind) as CoalescedMessageKind[];

@@ -21,10 +21,6 @@ export {
 export {
   acceptOf,
   acceptReplyOf,
-  coalescedAccept,
-  coalescedReply,
-  proposalsIn,
-  votesIn,
   type CoalescedMessage,
   type CoalescedMessageKind,
   type CoalescedMessageMap,

@@ -186,6 +186,7 @@ export class Replica implements ReplicaInputs {
       readIndexer: this.#readIndexer,
       pending: this.#pending,
       replication: this.#replication,
+      voterStatus: this.#voterStatus,
     });
     this.view = new View(this.state, {
       learner: this.#learner,

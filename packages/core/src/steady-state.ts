@@ -10,6 +10,7 @@
  */
 
 import type { Acceptor } from './acceptor/acceptor.ts';
+import type { VoterStatus } from './acceptor/voter-status.ts';
 import type { Ballot } from './protocol/ballot.ts';
 import type { NextInstance, Vote } from './protocol/coalesced-messages.ts';
 import type { Effects } from './protocol/effects.ts';
@@ -21,7 +22,7 @@ import type { Learner } from './learner/learner.ts';
 import type { Lease } from './acceptor/lease.ts';
 import type { Speaker } from './protocol/messages.ts';
 import type { EffectBuffer } from './state/effect-buffer.ts';
-import type { Pipeline } from './proposer/pipeline.ts';
+import type { Batched, Pipeline } from './proposer/pipeline.ts';
 import { mayVote } from './protocol/quorum.ts';
 import type { ReadIndexer } from './requests/read-index.ts';
 import type { Proposed, ReplicaOptions, ReplicaSteps } from './protocol/replica-api.ts';
@@ -51,6 +52,7 @@ export interface SteadyStateParts {
   readonly readIndexer: ReadIndexer;
   readonly pending: PendingProposals;
   readonly replication: Replication;
+  readonly voterStatus: VoterStatus;
 }
 
 export class SteadyState implements ReplicaSteps {
@@ -68,20 +70,13 @@ export class SteadyState implements ReplicaSteps {
 
   propose(bytesMax: number): Proposed | undefined {
     const { proposer, learner } = this.#state;
-    const { acceptor, pipeline, pending, replication } = this.#parts;
-    const { ports, tuning } = this.#options;
+    const { acceptor, pipeline, replication } = this.#parts;
     if (!this.#mayPropose()) return undefined;
+    const batched = proposer.queue.length === 0 ? this.#ownBatch(bytesMax) : this.#queuedBatch(bytesMax);
+    if (batched === undefined) return undefined;
     const { ballot } = proposer;
-    const proposals = pending.allFor(ballot, Math.min(tuning.batchBytes, bytesMax), tuning.batchCount);
-    const [first] = proposals;
-    if (first === undefined || !pipeline.follows(first.seq)) return undefined;
-    const timeMs = pipeline.stamp();
-    if (timeMs === undefined) return undefined;
-    const value = ports.frame({ timeMs, proposals });
-    if (ports.changesConfiguration(value)) return undefined;
-    pending.handedAll(ballot);
-    pipeline.queuedOwn(first.seq + proposals.length - 1);
-    const entry = pipeline.launch({ value, origins: NONE });
+    const entry = pipeline.launch(batched);
+    const { value } = entry;
     const { to } = replication.propose([entry]);
     acceptor.hold(ballot, entry);
     replication.announceWithProposal();
@@ -142,12 +137,36 @@ export class SteadyState implements ReplicaSteps {
     return effects;
   }
 
-  /** Whether a leader has nothing to do but to propose its own pending proposals. */
+  /** Makes one value of the leader's own proposals, without putting them into its queue. */
+  #ownBatch(bytesMax: number): Batched | undefined {
+    const { ballot } = this.#state.proposer;
+    const { pipeline, pending } = this.#parts;
+    const { ports, tuning } = this.#options;
+    const proposals = pending.allFor(ballot, Math.min(tuning.batchBytes, bytesMax), tuning.batchCount);
+    const [first] = proposals;
+    if (first === undefined || !pipeline.follows(first.seq)) return undefined;
+    const timeMs = pipeline.stamp();
+    if (timeMs === undefined) return undefined;
+    const value = ports.frame({ timeMs, proposals });
+    if (ports.changesConfiguration(value)) return undefined;
+    pending.handedAll(ballot);
+    pipeline.queuedOwn(first.seq + proposals.length - 1);
+    return { value, origins: NONE };
+  }
+
+  /** Makes one value of all that other nodes have forwarded, and of the leader's own proposals. */
+  #queuedBatch(bytesMax: number): Batched | undefined {
+    const { forwarding, pipeline, voterStatus } = this.#parts;
+    forwarding.handOver(voterStatus.isBound);
+    return pipeline.cutAll(bytesMax);
+  }
+
+  /** Whether a leader has nothing to do but to propose what is pending or queued. */
   #mayPropose(): boolean {
     const { proposer, acceptor } = this.#state;
     const { tuning, drainBeforePropose } = this.#options;
     if (!this.#parts.pipeline.isReady || this.#hasOtherWork()) return false;
-    if (proposer.inflight.size + proposer.queue.length + acceptor.accepted.size > 0) return false;
+    if (proposer.inflight.size + acceptor.accepted.size > 0) return false;
     return !proposer.regathering && !drainBeforePropose && tuning.batchDelayMs === 0;
   }
 

@@ -36,7 +36,7 @@ const SEEDS = share(1, 3);
 type Send = Effects['sends'][number];
 
 /** How often each step was taken. */
-const taken = { propose: 0, accept: 0, count: 0 };
+const taken = { propose: 0, forwarded: 0, accept: 0, count: 0 };
 
 const byReceiver = (sends: readonly Send[]): Send[] => sends.toSorted((a, b) => a.to - b.to);
 
@@ -63,7 +63,7 @@ class ComparedReplica extends Replica {
       this.#compareAccept(from, message, gid);
       this.#compareCount(from, message, gid);
     }
-    this.#isFresh = false;
+    this.#isFresh &&= message.kind === 'SendNewValue';
     return super.receive(from, message, gid);
   }
 
@@ -126,11 +126,14 @@ class ComparedReplica extends Replica {
   #comparePropose(readClock: (() => number) | undefined): void {
     const [replica, usual] = [this.#copy(), this.#copy()];
     const proposed = replica.steps.propose(Infinity);
+    const hasQueue = this.state.proposer.queue.length > 0;
     if (proposed === undefined) {
-      equal(stateKey(replica.state), stateKey(this.state));
+      // The step may have put the own proposals behind the forwarded ones. The replica goes on from there.
+      if (hasQueue) deepEqual(replica.take(readClock), usual.take(readClock));
+      equal(stateKey(replica.state), stateKey(usual.state));
       return;
     }
-    taken.propose++;
+    taken[hasQueue ? 'forwarded' : 'propose']++;
     const effects = usual.take(readClock);
     equal(stateKey(replica.state), stateKey(usual.state));
     const { next, to } = proposed;
@@ -252,6 +255,7 @@ describe('a step does what the other inputs do', () => {
     for (let seed = 1; seed <= SEEDS; seed++) runSteady(seed, size);
     // Each step of a leader needs the votes of a quorum.
     expect(taken.propose - before.propose).toBeGreaterThan(SEEDS * 15);
+    expect(taken.forwarded - before.forwarded).toBeGreaterThan(0);
     expect(taken.accept - before.accept).toBeGreaterThan(SEEDS * 15);
     expect(taken.count - before.count).toBeGreaterThan(SEEDS * 30);
   });

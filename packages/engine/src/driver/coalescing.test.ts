@@ -1,7 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import {
-  coalescedAccept,
-  coalescedReply,
   type CoalescedMessage,
   type GroupMessage,
   type NextInstance,
@@ -19,6 +17,8 @@ const next = (instanceId: number, bytes = 3): NextInstance => ({
   checksum: 5,
   value: new Uint8Array(bytes),
 });
+
+const stepOf = (groupIdx: number, instanceId: number) => ({ groupIdx, gid: 77, step: next(instanceId) });
 
 class FakeGroup implements CoalescedGroup {
   readonly gid = 77;
@@ -111,8 +111,8 @@ test('a turn sends one message to the followers that its groups need', () => {
   expect(leader.sent).toEqual([]);
   leader.coalescing.ship();
   expect(leader.take()).toMatchObject([
-    { to: [2], message: { kind: 'CoalescedAccept', groups: [0, 1], lives: [0, 0], instanceIds: [8, 3] } },
-    { to: [2, 3], message: { groups: [2], lives: [4], gids: [77], checksums: [5] } },
+    { to: [2], message: { kind: 'CoalescedAccept', proposals: [stepOf(0, 8), stepOf(1, 3)] } },
+    { to: [2, 3], message: { proposals: [{ ...stepOf(2, 5), life: 4 }] } },
   ]);
   leader.coalescing.ship();
   expect(leader.sent).toEqual([]);
@@ -127,7 +127,7 @@ test('a group with other work is left to its replica', () => {
 test('values beyond the size of a payload are sent before the end of the turn', () => {
   leader.propose(0, { next: next(8, 600), to: [2] });
   leader.propose(1, { next: next(3, 600), to: [2] });
-  expect(leader.take()).toMatchObject([{ message: { groups: [0, 1] } }]);
+  expect(leader.take()).toMatchObject([{ message: { proposals: [{ groupIdx: 0 }, { groupIdx: 1 }] } }]);
 });
 
 test('the size of a payload includes what the message says of each group', () => {
@@ -229,7 +229,11 @@ test('a follower answers once for all groups, when its commit is durable', () =>
   expect(follower.sent).toMatchObject([
     {
       to: [1],
-      message: { kind: 'CoalescedAcceptReply', proposer: disk(1), groups: [0, 1, 2], instanceIds: [8, 3, 5] },
+      message: {
+        kind: 'CoalescedAcceptReply',
+        proposer: disk(1),
+        votes: [stepOf(0, 8), stepOf(1, 3), stepOf(2, 5)],
+      },
     },
   ]);
   leader.receive(identity(2), follower);
@@ -261,7 +265,7 @@ test('a follower handles the step of a group that is not settled as a message of
     },
   ]);
   follower.commit();
-  expect(follower.take()).toMatchObject([{ message: { groups: [1] } }]);
+  expect(follower.take()).toMatchObject([{ message: { votes: [{ groupIdx: 1 }] } }]);
 });
 
 test('a group of another incarnation does not accept, and neither does one that does not exist', () => {
@@ -270,7 +274,7 @@ test('a group of another incarnation does not accept, and neither does one that 
     { groupIdx: 2, life: 1, gid: 77, step: next(3) },
     { groupIdx: 9, life: 0, gid: 77, step: next(5) },
   ];
-  follower.coalescing.receive(identity(1), coalescedAccept(proposals));
+  follower.coalescing.receive(identity(1), { kind: 'CoalescedAccept', proposals });
   expect(follower.received.map(({ groupIdx, life }) => [groupIdx, life])).toEqual([
     [0, 1],
     [2, 1],
@@ -285,7 +289,7 @@ test('a group that stops before the commit is durable does not vote', () => {
   follower.receive(identity(1), leader);
   follower.groups[0].isStopped = true;
   follower.commit();
-  expect(follower.take()).toMatchObject([{ message: { groups: [1] } }]);
+  expect(follower.take()).toMatchObject([{ message: { votes: [{ groupIdx: 1 }] } }]);
 
   propose(9);
   follower.receive(identity(1), leader);
@@ -302,10 +306,10 @@ test('votes for a disk that this node had before do not count', () => {
 });
 
 test('votes for a former incarnation of a group do not count', () => {
-  const votes = coalescedReply(disk(1), [
+  const votes = [
     { groupIdx: 0, gid: 76, step: next(8) },
     { groupIdx: 1, gid: 77, step: next(3) },
-  ]);
-  leader.coalescing.receive(identity(2), votes);
+  ];
+  leader.coalescing.receive(identity(2), { kind: 'CoalescedAcceptReply', proposer: disk(1), votes });
   expect(leader.groups.map(({ counted }) => counted.length)).toEqual([0, 1, 0]);
 });

@@ -10,11 +10,8 @@
 import type { Identity } from '@gaios/sm-base';
 import {
   acceptOf,
-  coalescedAccept,
-  coalescedReply,
+  appended,
   NONE,
-  proposalsIn,
-  votesIn,
   type CoalescedMessage,
   type CoalescedMessageOf,
   type GroupMessage,
@@ -58,11 +55,14 @@ interface Step extends GroupProposal {
 
 interface Batch {
   readonly to: readonly number[];
-  readonly steps: Step[];
+  steps: readonly Step[];
 }
 
-const isSame = (some: readonly number[], others: readonly number[]): boolean =>
-  some.length === others.length && some.every((each, at) => each === others[at]);
+const isSame = (some: readonly number[], others: readonly number[]): boolean => {
+  if (some.length !== others.length) return false;
+  for (let at = 0; at < some.length; at++) if (some[at] !== others[at]) return false;
+  return true;
+};
 
 const isSameVote = (one: Vote, other: Vote): boolean =>
   one.instanceId === other.instanceId && one.ballot === other.ballot && one.checksum === other.checksum;
@@ -78,7 +78,7 @@ const VALUE_BYTES_MAX = 256 * 1024;
 export class Coalescing {
   readonly #parts: CoalescingParts;
   /** What was proposed in this turn. Usually, all groups need the same followers. */
-  #batches: Batch[] = [];
+  #batches: readonly Batch[] = NONE;
   #bytes = 0;
   /** How often something came that own votes must not keep waiting. */
   #hurries = 0;
@@ -98,25 +98,34 @@ export class Coalescing {
     if (proposed === undefined) return false;
     const { next, to } = proposed;
     if (this.#batches.length === 0) this.#hurriesAtFirst = this.#hurries;
-    let batch = this.#batches.find((each) => isSame(each.to, to));
-    if (batch === undefined) this.#batches.push((batch = { to, steps: [] }));
+    const batch = this.#batchFor(to);
     const { groupIdx, life, gid } = group;
-    batch.steps.push({ group, groupIdx, life, gid, step: next });
+    batch.steps = appended(batch.steps, { group, groupIdx, life, gid, step: next });
     this.#bytes += next.value.length + GROUP_BYTES;
     if (this.#bytes >= limits.payloadBytesMax) this.ship();
     return true;
+  }
+
+  #batchFor(to: readonly number[]): Batch {
+    for (const batch of this.#batches) if (isSame(batch.to, to)) return batch;
+    const batch = { to, steps: NONE };
+    this.#batches = appended(this.#batches, batch);
+    return batch;
   }
 
   /** Sends what was proposed. Called at the end of a turn, before its writes are committed. */
   ship(): void {
     const batches = this.#batches;
     if (batches.length === 0) return;
-    this.#batches = [];
+    this.#batches = NONE;
     this.#bytes = 0;
     const { commits, send } = this.#parts;
-    for (const { to, steps } of batches) if (to.length > 0) send(to, coalescedAccept(steps));
+    let isAwaited = true;
+    for (const { to, steps } of batches) {
+      if (to.length > 0) send(to, { kind: 'CoalescedAccept', proposals: steps });
+      else isAwaited = false;
+    }
     const hurries = this.#hurriesAtFirst;
-    const isAwaited = batches.every(({ to }) => to.length > 0);
     commits.whenDurable(() => this.#voted(batches, isAwaited && this.#hurries === hurries));
   }
 
@@ -157,14 +166,14 @@ export class Coalescing {
 
   #accept(from: Identity, message: CoalescedMessageOf<'CoalescedAccept'>): void {
     const { commits, receive } = this.#parts;
-    const accepted: GroupProposal[] = [];
-    const groups: CoalescedGroup[] = [];
-    for (const proposal of proposalsIn(message)) {
+    let accepted: readonly GroupProposal[] = NONE;
+    let groups: readonly CoalescedGroup[] = NONE;
+    for (const proposal of message.proposals) {
       const { groupIdx, life, gid, step } = proposal;
       const group = this.#groupOf(proposal);
       if (group?.accept(from, gid, step) === true) {
-        groups.push(group);
-        accepted.push(proposal);
+        groups = appended(groups, group);
+        accepted = appended(accepted, proposal);
       } else receive(from, { groupIdx, ...(life === 0 ? {} : { life }), gid, message: acceptOf(step) });
     }
     if (accepted.length > 0) commits.whenDurable(() => this.#answer(from, accepted, groups));
@@ -175,7 +184,8 @@ export class Coalescing {
     const votes = groups.some(({ isStopped }) => isStopped)
       ? accepted.filter((_, at) => groups[at]?.isStopped === false)
       : accepted;
-    if (votes.length > 0) this.#parts.send([from.nodeId], coalescedReply(from.storageId, votes));
+    if (votes.length > 0)
+      this.#parts.send([from.nodeId], { kind: 'CoalescedAcceptReply', proposer: from.storageId, votes });
   }
 
   #count(from: Identity, message: CoalescedMessageOf<'CoalescedAcceptReply'>): void {
@@ -184,9 +194,9 @@ export class Coalescing {
     this.#hurries++;
     const own = this.#own;
     this.#own = NONE;
-    const [theirs, both] = [[from], [self, from]];
+    const both = [self, from];
     let at = 0;
-    for (const { groupIdx, gid, step } of votesIn(message)) {
+    for (const { groupIdx, gid, step } of message.votes) {
       // Followers answer in the order in which the groups have proposed. Some may be missing.
       let mine = own[at];
       for (; mine !== undefined && mine.groupIdx !== groupIdx; mine = own[++at]) this.#countOne(mine);
@@ -196,7 +206,7 @@ export class Coalescing {
       if (mine !== undefined && !isOnePair) this.#countOne(mine);
       // A late vote may be for a former incarnation of the group. A new replica that hears a gid concludes that its
       // group already has a log, and would never bootstrap it.
-      if (group?.gid === gid) group.count(isOnePair ? both : theirs, gid, step);
+      if (group?.gid === gid) group.count(isOnePair ? both : [from], gid, step);
     }
     for (; at < own.length; at++) this.#countOne(own[at] as Step);
     // This was the answer for all groups, so callers need not wait until the event loop has looked for more.

@@ -1,6 +1,6 @@
 /** The messages between groups in a payload, whichever way they are encoded. */
 
-import { acceptOf, acceptReplyOf, proposalsIn, votesIn, type GroupMessage } from '@gaios/core';
+import { acceptOf, acceptReplyOf, type GroupMessage } from '@gaios/core';
 import type { PeerPayload } from '@gaios/proto';
 
 export const groupMessagesIn = (payload: PeerPayload): readonly GroupMessage[] => {
@@ -8,8 +8,8 @@ export const groupMessagesIn = (payload: PeerPayload): readonly GroupMessage[] =
   if (payload.kind !== 'coalesced') return [];
   const { message } = payload;
   if (message.kind === 'CoalescedAccept')
-    return proposalsIn(message).map(({ step, ...group }) => ({ ...group, message: acceptOf(step) }));
-  return votesIn(message).map(({ step, ...group }) => ({
+    return message.proposals.map(({ step, ...group }) => ({ ...group, message: acceptOf(step) }));
+  return message.votes.map(({ step, ...group }) => ({
     ...group,
     message: acceptReplyOf(step, message.proposer),
   }));

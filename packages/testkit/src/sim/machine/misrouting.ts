@@ -1,6 +1,5 @@
 /** Misdirected messages. A group must refuse them because of the group identity that they name. */
 
-import { coalescedAccept, coalescedReply, proposalsIn, votesIn } from '@gaios/core';
 import { decodePayload, encodePayload, type PeerPayload } from '@gaios/proto';
 
 type Moved = <T extends { readonly groupIdx: number; readonly gid: number }>(all: readonly T[]) => T[];
@@ -36,11 +35,9 @@ const movedBy = (moved: Moved, payload: PeerPayload): PeerPayload | undefined =>
   if (payload.kind !== 'coalesced') return undefined;
   const { message } = payload;
   if (message.kind === 'CoalescedAccept') {
-    const proposals = moved(proposalsIn(message));
-    return proposals.length === 0 ? undefined : { kind: 'coalesced', message: coalescedAccept(proposals) };
+    const proposals = moved(message.proposals);
+    return proposals.length === 0 ? undefined : { kind: 'coalesced', message: { ...message, proposals } };
   }
-  const votes = moved(votesIn(message));
-  return votes.length === 0
-    ? undefined
-    : { kind: 'coalesced', message: coalescedReply(message.proposer, votes) };
+  const votes = moved(message.votes);
+  return votes.length === 0 ? undefined : { kind: 'coalesced', message: { ...message, votes } };
 };
