@@ -70,6 +70,8 @@ test('a resolved fork does not end the hold of a receiver that is not a member',
       .status()
       .groups[1].checkpoints.holds?.some(({ holder }) => holder === 'receiver') === true;
   await cluster.until('node 2 to hold its log', isHeld);
+  // The hold outlasts the receiver's process. A running node 4 might fetch a real checkpoint, which would end it.
+  cluster.crash(4);
   await cluster.complete(node(2).keepState(1));
   await world.propose(2, 1, 1);
   await cluster.advance(2_000);

@@ -118,6 +118,9 @@ export class VirtualClock implements Clock {
     await this.#microtasks();
     while (!condition()) {
       if (!this.step(endMs)) {
+        // The condition may wait for another `runUntil`, as in `cluster.complete(cluster.stop(1))`. That one ends first.
+        await this.#microtasks();
+        if (condition()) return true;
         this.#nowMs = endMs;
         return condition();
       }
