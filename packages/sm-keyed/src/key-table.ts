@@ -7,8 +7,8 @@
 
 import { digestOf, encodeRecord } from './records.ts';
 
-/** Digests are added modulo this, so that a number holds their sum exactly. */
-const MODULUS = 2 ** 48;
+/** A key is hashed once this many changes have passed it by. So few keys are left for `stateHash`, for which the group waits. */
+const QUIET_CHANGES = 20_000;
 /** The live queries are told of this many deletions or changes at most. Beyond that, all of them run again. */
 const CHANGES_MAX = 10_000;
 
@@ -46,6 +46,7 @@ export class KeyTable {
   /** This entry and all newer ones have changed since their digests were computed. */
   private unhashed: Entry | undefined;
   private sum = 0;
+  private quietChanges = QUIET_CHANGES;
   private deletions: (readonly [key: string, instanceId: number])[] = [];
   /** The deletions up to this instance are no longer listed. */
   private forgottenUpTo = 0;
@@ -121,13 +122,22 @@ export class KeyTable {
     return record.length;
   }
 
+  hashQuietKeys(): void {
+    try {
+      while (this.position - (this.unhashed?.position ?? Infinity) > this.quietChanges) this.hashNext();
+    } catch {
+      // A state is not plain data. That must not fail an operation, so it is left for `stateHash` to report.
+      this.quietChanges = Infinity;
+    }
+  }
+
   /** The sum of the digests of all keys, which does not depend on their order. Call it when `hashNext` has returned 0. */
   hash(): Uint8Array {
-    return Buffer.from(this.sum.toString(16));
+    return Buffer.from((this.sum >>> 0).toString(16));
   }
 
   private setDigest(entry: Entry, digest: number): void {
-    this.sum = (this.sum + MODULUS - entry.digest + digest) % MODULUS;
+    this.sum = (this.sum - entry.digest + digest) | 0;
     entry.digest = digest;
   }
 

@@ -28,7 +28,7 @@ export interface ApplyContext extends AnswerContext {
 }
 
 /** A page of a slot ends after this many bytes. */
-const PAGE_BYTES = 256 * 1024;
+const PAGE_BYTES = 128 * 1024;
 /** A page of a listing has this many keys. Even the longest keys then fit into one result. */
 const LISTED_KEYS_MAX = 256;
 /** One operation drops this many keys of a slot that has left. Logs replay with this number, so it must never change. */
@@ -92,6 +92,7 @@ export abstract class KeyedStateMachine<
   execute(value: Uint8Array, context: ExecuteContext): unknown {
     const { instanceId, nowMs, version = 1, move } = context;
     const table = this[TABLE];
+    table.hashQuietKeys();
     if (move === 'import') return importPage(table, context.slot as number, value, instanceId);
     if (move === 'drop') return dropSome(table, context.slot as number, instanceId);
     const call = decoded(value);
@@ -125,10 +126,7 @@ export abstract class KeyedStateMachine<
           : table.changedAfter(own.changedAfter);
       if (typeof own.keysAfter === 'string' && context.slot !== undefined) {
         const keys = table.keysOf(context.slot, own.keysAfter);
-        return {
-          keys: keys.slice(0, LISTED_KEYS_MAX),
-          hasMore: keys.length > LISTED_KEYS_MAX,
-        } satisfies KeysPage;
+        return { keys: keys.splice(0, LISTED_KEYS_MAX), hasMore: keys.length > 0 } satisfies KeysPage;
       }
       if (own.alarmsAfter !== undefined)
         return alarmsAfter(table, own.alarmsAfter, (each) => alarmOf(this, each));
@@ -205,9 +203,8 @@ const decoded = (value: Uint8Array): unknown => {
 const slotIn = (machine: object, key: string, context: QueryContext): number | undefined => {
   const { groups } = staticsOf(machine);
   const slot = slotOfKey(key, groups);
-  return (context.slot === undefined ? slot % groups === context.groupIdx : slot === context.slot)
-    ? slot
-    : undefined;
+  const isHere = context.slot === undefined ? slot % groups === context.groupIdx : slot === context.slot;
+  return isHere ? slot : undefined;
 };
 
 /** Returns a copy, since `initial` may give all keys the same object, or parts of it. */

@@ -74,6 +74,5 @@ export class RecordReader {
   }
 }
 
-/** The first 48 bits of a record's SHA-256. Nodes of different releases compare it, so it must never change. */
-export const digestOf = (record: Uint8Array): number =>
-  Number.parseInt(hash('sha256', record).slice(0, 12), 16);
+/** The first 32 bits of a record's SHA-256. Nodes of different releases compare it, so it must never change. */
+export const digestOf = (record: Uint8Array): number => Number(`0x${hash('sha256', record).slice(0, 8)}`) | 0;

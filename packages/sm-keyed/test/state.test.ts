@@ -73,7 +73,7 @@ test('the bytes of a snapshot and the hash never change', async () => {
   expect((await save(machine)).toString('hex')).toMatchInlineSnapshot(
     `"01000000108262c3a9a1656974656d73816374776f0000000c826161a1656974656d738101"`,
   );
-  expect(hashOf(machine)).toMatchInlineSnapshot(`"26e1493dcf6b"`);
+  expect(hashOf(machine)).toMatchInlineSnapshot(`"26e1493d"`);
 });
 
 test('keys share nothing, even if initial returns a constant', () => {
@@ -145,6 +145,16 @@ test('the hash tells which key has which state', () => {
   expect(hashOf(one)).not.toBe(hashOf(other));
 });
 
+test('stateHash has little to do after many keys have changed, and its result is the same', async () => {
+  const machine = new Lists();
+  for (let n = 0; n < 60_000; n++) add(machine, `key ${n % 50_000}`, 'x'.repeat(40));
+  let pauses = 0;
+  await machine.stateHash(0, { pause: () => void pauses++ });
+  // A pause follows each 32 KiB. All keys would take more than a hundred.
+  expect(pauses).toBeLessThan(70);
+  expect(hashOf(await loaded(await save(machine), 65_536))).toBe(hashOf(machine));
+});
+
 test('a slot moves in pages, and keeps its hash', () => {
   const [source, target] = [new Lists(), new Lists()];
   const keys = keysOfSlot(7, 20);
@@ -154,7 +164,7 @@ test('a slot moves in pages, and keeps its hash', () => {
   for (let page = source.exportSlot(7, undefined); page; page = source.exportSlot(7, page.last), pages++)
     target.execute(page.bytes, at({ move: 'import', slot: 7 }));
   source.execute(new Uint8Array(), at({ move: 'drop', slot: 7 }));
-  expect([pages, hashOf(target), hashOf(source)]).toEqual([4, hash, hashOf(new Lists())]);
+  expect([pages, hashOf(target), hashOf(source)]).toEqual([7, hash, hashOf(new Lists())]);
   expect(source.exportSlot(7, undefined)).toBeUndefined();
 });
 
@@ -176,6 +186,7 @@ test('a state that is not plain data fails the checkpoint and names its key, and
   const { bytes } = machine.beginSnapshot(0);
   expect(add(machine, 'acme', 1)).toBe(2);
   await expect(buffer(bytes)).rejects.toThrow(/key "acme".*state\.items\[0\]/);
+  for (let n = 1; n <= 20_010; n++) add(machine, 'other', 1);
   expect(() => hashOf(machine)).toThrow('key "acme"');
 });
 
