@@ -39,10 +39,8 @@ test('a fourth node joins the warehouse, and both callbacks report', async () =>
 
 /** The guide is JavaScript. These are the declarations that TypeScript demands beyond the types of parameters. */
 const ANNOTATIONS = [
-  [/^class JsonMachine .*/m, 'abstract $& abstract state: unknown;'],
   [/(execute\(\w+, \{.*?\})\)/g, "$1: import('gaios/engine').ExecuteContext<any>)"],
-  ['state = []', 'state: string[] = []'],
-  ['(STOCK, {})', '(STOCK, {} as { before?: number })'],
+  ['(TILL, {})', '(TILL, {} as { before?: number })'],
   ['const nodes = [1', "const nodes: import('gaios/engine').NodeAddress[] = [1"],
   ['gaios/client', join(root, 'packages/client/dist/index.js')],
 ] as const;

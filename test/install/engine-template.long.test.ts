@@ -27,10 +27,10 @@ const ask = async (nodeId, path, method = 'GET') => {
 };
 
 /** The client greets once in each of its rooms, and prints all their messages. */
-const expectGreeting = async (number) =>
+const expectGreeting = async (number, inLobby = number) =>
   expect(await project.run('npm run client')).toMatch(
     new RegExp(
-      `lobby: ann\n[^]*${number}\\. ann: Hello, lobby\nin the kitchen[^]*${number}\\. ann: Hello, kitchen\n$`,
+      `lobby: ann.*\n[^]*${inLobby}\\. ann: Hello, lobby\nin the kitchen[^]*${number}\\. ann: Hello, kitchen\n$`,
     ),
   );
 
@@ -52,9 +52,13 @@ test(
     expect(await ask(2, '/rooms/lobby?user=bob&text=Hi', 'POST')).toEqual([201, { number: 2 }]);
     expect(await ask(3, '/rooms/lobby')).toMatchObject([
       200,
-      { users: ['ann'], messages: [{ user: 'ann' }, { user: 'bob', text: 'Hi' }] },
+      { users: ['ann', 'bob'], messages: [{ user: 'ann' }, { user: 'bob', text: 'Hi' }] },
     ]);
     expect(await ask(1, '/rooms/lobby?user=bob', 'POST')).toMatchObject([400, { outcome: 'not-executed' }]);
+    expect(await ask(1, '/banner?text=Welcome', 'PUT')).toEqual([200, { before: '' }]);
+    await project.run(/^npx gaios slots spread.*/m.exec(read('README.md'))[0]);
+    await expectGreeting(2, 3);
+    expect(await ask(2, '/rooms/kitchen')).toMatchObject([200, { banner: 'Welcome', users: ['ann'] }]);
     await dev.prints(/"new master","groupIdx":3,"master":[123],"version":\d/);
     await dev.prints(/"new members","groupIdx":3,"members":\[1,2,3\],"version":\d/);
   },

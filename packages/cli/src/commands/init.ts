@@ -65,7 +65,7 @@ export const registerInit: Register = (parent, io) => {
     .addOption(
       new Option(
         '--template <name>',
-        'memory: a wallet on a typed machine; sqlite: a shop on SQLite with Drizzle; engine: a chat on two StateMachine classes in several groups',
+        'memory: a wallet on a typed machine; sqlite: a shop on SQLite with Drizzle; engine: a chat on a KeyedStateMachine in several groups',
       )
         .choices(Object.keys(TEMPLATES))
         .default('memory'),

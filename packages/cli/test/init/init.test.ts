@@ -53,12 +53,15 @@ test.each(['memory', 'sqlite', 'engine'])(
   },
 );
 
-test('the template engine imports only the engine, the client and the testkit, and has one number of groups', async () => {
+test('the template engine imports only the engine, the client, the testkit and zod, and has one number of groups', async () => {
   const { folder, read } = await projectOf('engine');
   const sources = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('.ts'));
   const imported = sources.flatMap((file) => read(file).match(/(?<= from ')(?!\.|node:)[^']+/g) ?? []);
   expect(new Set(imported)).toEqual(
-    new Set(['engine', 'client', 'testkit', 'testkit/cluster', 'testkit/sim'].map((name) => `gaios/${name}`)),
+    new Set([
+      'zod',
+      ...['engine', 'client', 'testkit', 'testkit/cluster', 'testkit/sim'].map((name) => `gaios/${name}`),
+    ]),
   );
   const [, groups] = /GROUPS = (\d+)/.exec(read('src/protocol.ts'));
   expect(read('gaios.yaml')).toContain(`groupCount: ${groups} `);
