@@ -14,4 +14,7 @@ const node = await Node.run({
   ...options,
   stateMachines: () => exported.map((Class) => new Class({ directory })),
 });
-serveParent(node, { ask: (smId, name, ...argument) => node.machine(smId)[name](...argument) });
+serveParent(node, {
+  ask: (smId, name, ...argument) => node.machine(smId)[name](...argument),
+  keyed: (smId, key, method, argument) => node.keyed(smId, key)[method](argument),
+});

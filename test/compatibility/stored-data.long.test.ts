@@ -18,6 +18,7 @@ import { expectDatedMap, startMap } from './map-archive.ts';
 import { expectPrices } from './prices-archive.ts';
 import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
 import { expectSafes } from './safes-checks.ts';
+import { expectBoards } from './boards-archive.ts';
 import { expectTally } from './tally-archive.ts';
 import { expectBackupRefuted, expectDamageNamed, expectRecovered, expectWholeTexts } from './texts-checks.ts';
 import { expectFork, expectWallets } from './wallets-checks.ts';
@@ -310,6 +311,11 @@ const expectByKind = {
 
   async tally(to, written) {
     await expectTally(to, written, restore);
+  },
+
+  async boards(folder, written) {
+    await adopt(folder, written);
+    await expectBoards(folder, written);
   },
 
   async kv(folder, written) {

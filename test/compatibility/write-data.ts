@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { ServerProcess } from '@gaios/test-harness/server-process';
 import { AGE_KEYS } from '../support/age-keys.ts';
 import { writeAutopilot } from './autopilot-archive.ts';
+import { writeBoards } from './boards-archive.ts';
 import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';
 import { writeFounders } from './founders.ts';
 import { writeHeirs } from './heirs-archive.ts';
@@ -306,6 +307,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'words-copy': (folder) => writeWordsCopy(checkout, folder),
   'words-dispute': (folder) => writeWordsDispute(checkout, folder),
   'tally-log-archive': (folder) => writeTally(checkout, folder),
+  boards: (folder) => writeBoards(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 for (const path of names.flatMap((name) => ['gz', 'xz'].map((end) => join(target, `${name}.tar.${end}`))))

@@ -42,6 +42,15 @@ test('a key begins with its first operation, and can be listed and deleted', asy
   expect((await done(acme.read({ type: 'state' }))).operations).toBe(0);
 });
 
+test('a repeated requestId gets the first result, also after the key has moved', async () => {
+  await start();
+  const options = { requestId: { clientId: 'runner', number: 1 } };
+  const repeat = (nodeId) => done(cluster.node(nodeId).keyed(LEASES, 'acme').propose(acquire(), options));
+  expect(await repeat(1)).toBe(true);
+  await done(cluster.node(1).moveSlot(LEASES, slotOfKey('acme', 4), (groupOfKey('acme', 4) + 1) % 4));
+  expect(await repeat(2)).toBe(true);
+});
+
 test('a slot with many keys is listed page by page', async () => {
   await start();
   const keys = keysWhere(300, (key) => slotOfKey(key, 4) === 5);
