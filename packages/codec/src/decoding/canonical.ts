@@ -100,11 +100,19 @@ class Scanner {
     const initial = bytes[this.offset++] ?? 0;
     const length = (initial & cbor.MAJOR_MASK) === cbor.TEXT ? this.argument(initial) : -1;
     const start = this.offset;
-    if (length < 0 || length > bytes.length - start || !this.text(length)) return false;
+    const end = start + length;
+    if (length < 0 || end > bytes.length) return false;
     if (length > 0 && bytes[start]! >= 0x30 && bytes[start]! <= 0x39) return false;
     let hash = length;
-    for (let at = start; at < this.offset; at++) hash = (Math.imul(31, hash) + bytes[at]!) & 0x3fff_ffff;
-    for (let at = first; at < this.keyCount; at++) if (keys[at] === hash) return false;
+    let bits = 0;
+    for (let at = start; at < end; at++) {
+      bits |= bytes[at]!;
+      hash = (Math.imul(31, hash) + bytes[at]!) & 0x3fff_ffff;
+    }
+    if (bits < 0x80 && length <= TEXT_LOOP_MAX) this.offset = end;
+    else if (!this.text(length)) return false;
+    const { keyCount } = this;
+    for (let at = first; at < keyCount; at++) if (keys[at] === hash) return false;
     keys[this.keyCount++] = hash;
     return true;
   }

@@ -72,8 +72,8 @@ export const withoutDrafts = (machine: object, cannotFail = (): boolean => true)
 };
 
 /** A user's value for a result or an event. A subclass gets it decoded, since it may override `emit`. */
-export const toSend = (machine: object, value: Packed): unknown =>
-  isRecipe(machine) ? asEncoded(value) : unpack(value);
+export const toSend = (machine: object, value: Packed, given?: unknown): unknown =>
+  isRecipe(machine) ? asEncoded(value, given) : unpack(value);
 
 /** Whether `attach` is sure to succeed. */
 export const canAttach = (

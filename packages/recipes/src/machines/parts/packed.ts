@@ -17,5 +17,9 @@ export const pack = (value: unknown): Packed => {
 
 export const unpack = (packed: Packed): unknown => decodeValue(Buffer.from(packed, 'latin1'));
 
-/** Stands for the value in a result or an event, and is encoded as the same bytes. No other code may see it. */
-export const asEncoded = (packed: Packed): unknown => new Encoded(Buffer.from(packed, 'latin1'));
+/**
+ * Stands for the value in a result or an event, and is encoded as the same bytes. No other code may see it.
+ * `given` is what `pack` got, if that is at hand.
+ */
+export const asEncoded = (packed: Packed, given?: unknown): unknown =>
+  given instanceof Encoded ? given : new Encoded(Buffer.from(packed, 'latin1'));
