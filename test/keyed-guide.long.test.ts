@@ -67,13 +67,14 @@ test('the client and the commands print what the page says', async () => {
 test('the service grows from 4 to 8 groups under load, a master is killed, and every lease ends in a webhook', async () => {
   const received = new Set<string>();
   let calls = 0;
-  const webhook = createServer(async (request, response) => {
+  const receive = async (request, response) => {
     // A master that is killed may send only a part of the body.
     const hook = await json(request).catch(() => undefined);
     const fails = hook === undefined || ++calls % 20 === 0;
     if (!fails) received.add(hook.id.replace(/\/\d+$/, ''));
     response.writeHead(fails ? 500 : 200).end();
-  }).listen(0, '127.0.0.1');
+  };
+  const webhook = createServer((...given) => void receive(...given)).listen(0, '127.0.0.1');
   await once(webhook, 'listening');
   save();
   const served = await Served.in(join(folder, 'cluster'));

@@ -23,7 +23,7 @@ export const API_PAGES = [
           ),
           { name: 'KeyedStateMachine', members: words('initial apply answer alarmAt') },
           ...words(
-            'ApplyContext AnswerContext KeyedHandle KeyedHandleOptions AlarmFunction AlarmContext AlarmOptions Tagged KeyedTypes KEYED KeyedValue KeyedQuery checkUnchanged decodeArgument',
+            'ApplyContext AnswerContext KeyedHandle KeyedHandleOptions AlarmFunction AlarmContext AlarmOptions Tagged KeyedTypes KeyedSmId ResultOf KEYED KeyedValue KeyedQuery ChangesQuery KeysQuery KeysPage checkUnchanged decodeArgument',
           ),
           { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
           {

@@ -1,12 +1,6 @@
 /** The client as users see it: handles over a remote service. */
 
-import {
-  Handles,
-  keyedHandle,
-  listKeys,
-  type KeyedHandle,
-  type KeyedHandleOptions,
-} from '@gaios/machine/caller';
+import { Handles, type KeyedHandle, type KeyedHandleOptions } from '@gaios/machine/caller';
 import type { AnyMachine, CleanUp, Handle, HandleOptions, HandleOptionsOf } from '@gaios/machine/caller';
 import type {
   MachineClass,
@@ -178,18 +172,17 @@ export const connectOn = async (
   });
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= handles.close(closed, DRAIN_MS).then(disconnect));
-  const client: Client = {
+  return {
     timing: { clock, random, maxClockSkewMs, maxClockDriftPpm },
     machine: (machine: number | MachineClass, where?: object) => handles.handle(machine, where) as never,
     allGroups: (machine: number | MachineClass, given?: object) => handles.allGroups(machine, given) as never,
     stateMachine: (smId: number, where?: object) => handles.handle(smId, where, 'bytes') as never,
-    keyed: (smId, key, given) => keyedHandle(client, smId, key, given),
-    listKeys: (smId, given) => listKeys(client, smId, given),
+    keyed: (smId, key, given) => handles.keyed(smId, key, given) as never,
+    listKeys: (smId, given) => handles.listKeys(smId, given),
     scanSlots: (smId: number, query: unknown, given?: object) =>
       handles.scanSlots(smId, query, given) as never,
     onClose: (cleanUp) => handles.onClose(cleanUp),
     close,
     [dispose]: close,
   };
-  return client;
 };

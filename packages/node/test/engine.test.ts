@@ -19,7 +19,7 @@ test('it has no machine class, and nothing that is deprecated', () => {
     Object.keys(engine)
       .filter((name) => name.endsWith('Machine') && /^[A-Z]/.test(name))
       .toSorted(),
-  ).toEqual(['FolderStateMachine', 'SnapshotStateMachine', 'StateMachine']);
+  ).toEqual(['FolderStateMachine', 'KeyedStateMachine', 'SnapshotStateMachine', 'StateMachine']);
 });
 
 /** `npm test` checks that this report of the exports is up to date. */

@@ -37,6 +37,7 @@ export interface KeysQuery {
   readonly keysAfter: string;
 }
 
+/** The answer to a `KeysQuery`. */
 export interface KeysPage {
   readonly keys: readonly string[];
   readonly hasMore: boolean;

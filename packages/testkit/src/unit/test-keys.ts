@@ -2,9 +2,9 @@
 
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { checkValue, isKeyedMachine, keyGroupsOf, systemClock } from '@gaios/engine/internal';
-import { CallError, keyedHandle, slotOfKey } from '@gaios/machine/caller';
+import { CallError, slotOfKey } from '@gaios/machine/caller';
 import type { KeyedHandle, LiveOptions, StateMachineHandle } from '@gaios/machine/caller';
-import { invalid } from '@gaios/machine/internal';
+import { invalid, keyedHandle } from '@gaios/machine/internal';
 import type { ExecuteContext, KeyedTypes, StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
 import type { Alarm, AlarmFunction, AlarmQuery } from '@gaios/sm-keyed/internal';
