@@ -72,6 +72,25 @@ test('too many results cut back the wide sessions that were silent longest, also
   expect(table.find({ clientId: '0', number: 1 })).toBe('expired');
 });
 
+test('a batch ends before a late request that the requests before it would let expire', () => {
+  const { table, fill, record } = newTable();
+  const late = { clientId: 'gap', number: 1 };
+  fill('gap', 0);
+  for (let number = 2; number <= CLIENT_RESULTS + 2; number++) record('gap', number);
+  const batchOf = (...requests) => requests.map(table.newInTurn());
+  let count = 0;
+  for (let left = EXTRA_RESULTS_MAX - 2; left > 0; left -= 500)
+    fill(`${count++}`, CLIENT_RESULTS + Math.min(left, 500));
+  const next = { clientId: '0', number: CLIENT_RESULTS + 501 };
+  expect(batchOf(next, late)).toEqual([true, true]);
+  record('1', next.number);
+  expect(batchOf(late)).toEqual([true]);
+  expect(batchOf(next, { clientId: 'gap', number: CLIENT_RESULTS + 3 })).toEqual([true, true]);
+  expect(batchOf(next, late)).toEqual([true, false]);
+  record(next.clientId, next.number);
+  expect(table.find(late)).toBe('expired');
+});
+
 test('a wide session with large results loses its own, and not those of an older session', () => {
   const { table, fill } = newTable();
   const large = new Uint8Array(1 << 20);
