@@ -74,6 +74,14 @@ export class RoundTrips {
     return this.#routes.get(nodeId)?.lastMs;
   }
 
+  /** The round trip to the farthest peer, without a queue. It is 0 if no peer has answered. */
+  get farthestMs(): number {
+    let farthestMs = 0;
+    for (const { shortestMs } of this.#routes.values())
+      if (shortestMs < Infinity) farthestMs = Math.max(farthestMs, shortestMs);
+    return farthestMs;
+  }
+
   /**
    * Whether the peer's last answer was late, or an acknowledgement is late for which this node has waited so long. Values get twice
    * the time of a heartbeat, since TCP's slow start may hold them back for a round trip.

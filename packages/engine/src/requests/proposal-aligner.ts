@@ -20,8 +20,8 @@ const GROUPS_MIN = 8;
 /** How long the first group may take. If it takes longer, the network or the disks limit the rate, and not the CPU. */
 const FIRST_MAX_MS = 10;
 /**
- * In any case, a round may take this many times as long as the turn in which its groups have proposed, up to `WORK_MAX_MS`.
- * All nodes have that much work with the same groups, and aligning saves most on a slow or busy host.
+ * If the network and the disk are fast, a round may also take this many times as long as the turn in which its groups have
+ * proposed, up to `WORK_MAX_MS`. All nodes have that much work with the same groups, and aligning saves most on a slow or busy host.
  */
 const WORK_TURNS = 20;
 const WORK_MAX_MS = 100;
@@ -33,6 +33,8 @@ export interface ProposalAlignerParts {
   readonly deadlines: Deadlines;
   /** With an `announceDelayMs` of 0, everything is sent at once. */
   readonly tuning: Pick<Tuning, 'announceDelayMs'>;
+  /** How long a round waits for the network and the disk, however much CPU time there is. */
+  readonly ioMs: () => number;
 }
 
 /** The round of consensus that follows a turn in which many groups have proposed. */
@@ -117,10 +119,10 @@ export class ProposalAligner implements Due {
   }
 
   #beginRound(awaited: Set<number>, turnMs: number): void {
-    const { clock, deadlines, tuning } = this.#parts;
+    const { clock, deadlines, tuning, ioMs } = this.#parts;
     if (awaited.size < GROUPS_MIN || tuning.announceDelayMs === 0) return;
     const startMs = clock.monotonicMs();
-    const workMs = Math.min(WORK_TURNS * (startMs - turnMs), WORK_MAX_MS);
+    const workMs = ioMs() > FIRST_MAX_MS ? 0 : Math.min(WORK_TURNS * (startMs - turnMs), WORK_MAX_MS);
     this.#round = { startMs, workMs, groupCount: awaited.size, awaited, isEnding: false };
     deadlines.set(this, startMs + Math.max(FIRST_MAX_MS, workMs));
   }

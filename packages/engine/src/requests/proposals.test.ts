@@ -71,7 +71,7 @@ beforeEach(() => {
   const telemetry = new Telemetry(new EventEmitter<EngineEvents>(), clock);
   const deadlines = new Deadlines(clock);
   proposals = new Proposals({
-    aligner: new ProposalAligner({ clock, deadlines, tuning: { announceDelayMs: 5 } }),
+    aligner: new ProposalAligner({ clock, deadlines, tuning: { announceDelayMs: 5 }, ioMs: () => 0 }),
     links: { toVoters: () => [], whenDelivered: () => {} },
     budget: new ByteBudget(1e6),
     valueSources: new ValueSources(1_000),

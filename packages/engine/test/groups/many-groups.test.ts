@@ -1,8 +1,9 @@
 /** A node keeps the callers of many groups in step, and no group has to wait long for another. */
 
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import type { Node } from '../../../node/src/index.ts';
+import { ProposalAligner } from '../../src/requests/proposal-aligner.ts';
 import { COUNTER, Counter, text } from '@gaios/test-harness/machines';
 
 const GROUPS = [0, 1, 2, 3, 4, 5, 6, 7];
@@ -32,15 +33,15 @@ const propose = (groupIdx: number, value = 'x', options = {}) =>
 const round = (groups = GROUPS) => Promise.all(groups.map((groupIdx) => propose(groupIdx)));
 
 /** A round takes 4 ms. One has ended already, so the node knows that rounds are quick. */
-const start = async (tuning = {}): Promise<void> => {
+const start = async (tuning = {}, { linkMs = 2, diskMs = 0 } = {}): Promise<void> => {
   machines = [];
   cluster = new TestCluster({
     groupCount: OTHER + 1,
-    diskMs: [0, 0],
+    diskMs: [diskMs, diskMs],
     stateMachines: (groupIdx, nodeId) => [nodeId === 1 ? (machines[groupIdx] = new Slow()) : new Counter()],
     node: { balanceMasters: false, tuning },
   });
-  link(2);
+  link(linkMs);
   await cluster.startAll();
   await cluster.waitForLeaders();
   await cluster.advance(2_000);
@@ -110,6 +111,42 @@ test('when the network gets slow, one round is awaited for 10 ms, and the next n
   expect([await lateCallMs(), await lateCallMs()]).toEqual([9 + 30, 30]);
   link(2);
   expect([await lateCallMs(), await lateCallMs()]).toEqual([4, 3 + 4]);
+});
+
+/** Like `lateCallMs`, but the turn in which the round begins takes 2 ms of CPU time. */
+const afterLongTurnMs = async (): Promise<number> => {
+  const { clock } = cluster;
+  const endMs = clock.monotonicMs() + 2;
+  const first = round();
+  const nowMs = clock.monotonicMs.bind(clock);
+  const busy = jest.spyOn(clock, 'monotonicMs').mockImplementation(() => Math.max(nowMs(), endMs));
+  await cluster.advance(2);
+  busy.mockRestore();
+  const ms = await cluster.complete(propose(OTHER).then(() => clock.monotonicMs() - endMs));
+  await cluster.complete(first);
+  await cluster.advance(200);
+  return ms;
+};
+
+test('after a long turn, a call waits for a round that takes more than 10 ms', async () => {
+  await start();
+  // To the node, this looks like busy peers, since it has seen that the network is fast.
+  link(15);
+  expect([await afterLongTurnMs(), await afterLongTurnMs()]).toEqual([28 + 30, 28 + 30]);
+});
+
+test('after a long turn, no call waits for a slow network', async () => {
+  await start({}, { linkMs: 15 });
+  expect([await afterLongTurnMs(), await afterLongTurnMs()]).toEqual([30, 30]);
+});
+
+test('after a long turn, no call waits for a slow disk', async () => {
+  await start({}, { diskMs: 26 });
+  const wait = jest.spyOn(ProposalAligner.prototype, 'wait');
+  await afterLongTurnMs();
+  await afterLongTurnMs();
+  expect(wait).not.toHaveBeenCalled();
+  wait.mockRestore();
 });
 
 test('a group whose leader is gone is awaited once, for five times as long as the others took', async () => {
