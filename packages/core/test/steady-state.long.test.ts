@@ -233,6 +233,9 @@ const runSteady = (seed: number, size: number): void => {
     lab.proposeAll(1, [`first ${round}`, `second ${round}`].slice(random.below(2)));
     if (random.below(10) === 0) others[random.below(others.length)]?.();
     if (random.below(10) > 0) lab.run();
+    if (round % 6 > 0) continue;
+    lab.proposeAll(2, [`forwarded ${round}`]);
+    lab.run();
   }
 };
 
@@ -255,7 +258,7 @@ describe('a step does what the other inputs do', () => {
     for (let seed = 1; seed <= SEEDS; seed++) runSteady(seed, size);
     // Each step of a leader needs the votes of a quorum.
     expect(taken.propose - before.propose).toBeGreaterThan(SEEDS * 15);
-    expect(taken.forwarded - before.forwarded).toBeGreaterThan(0);
+    expect(taken.forwarded - before.forwarded).toBeGreaterThan(SEEDS * 3);
     expect(taken.accept - before.accept).toBeGreaterThan(SEEDS * 15);
     expect(taken.count - before.count).toBeGreaterThan(SEEDS * 30);
   });
