@@ -10,7 +10,7 @@ export const INSTALLATIONS_MAX = 4;
 
 /**
  * Makes the folder for the cache of one installation, and deletes those of the oldest others. Returns undefined if the user has
- * no home folder of their own, or if it cannot be written.
+ * no home folder of their own, or if it is empty or cannot be written.
  */
 export const cacheFolderOf = (installation: string, env: NodeJS.ProcessEnv): string | undefined => {
   const { XDG_CACHE_HOME: caches = '', HOME: home = '' } = env;
@@ -19,6 +19,8 @@ export const cacheFolderOf = (installation: string, env: NodeJS.ProcessEnv): str
   const folder = join(root, createHash('sha256').update(installation).digest('hex').slice(0, 16));
   try {
     if (!isAbsolute(base) || !isOwn(base)) return undefined;
+    // An empty home folder may be the target of a backup, which must stay empty.
+    if (base === home && readdirSync(home).length === 0) return undefined;
     const isNew = mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined;
     if (isNew) deleteOldest(root);
     return folder;

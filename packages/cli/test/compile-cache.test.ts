@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   rmSync,
@@ -19,7 +20,10 @@ import { GAIOS } from '@gaios/test-harness/server-process';
 import { cacheFolderOf, INSTALLATIONS_MAX } from '../src/compile-cache.ts';
 
 let home;
-beforeEach(() => void (home = mkdtempSync(join(tmpdir(), 'gaios-home-'))));
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'gaios-home-'));
+  mkdirSync(join(home, 'work'));
+});
 afterEach(() => {
   jest.restoreAllMocks();
   rmSync(home, { recursive: true });
@@ -41,7 +45,12 @@ test("there is none if the home folder is missing, open to all, or another user'
   chmodSync(home, 0o700);
   jest.spyOn(process, 'getuid').mockReturnValue(statSync(home).uid + 1);
   expect(cacheFolderOf('a', { HOME: home })).toBeUndefined();
-  expect(readdirSync(home)).toEqual([]);
+  expect(readdirSync(home)).toEqual(['work']);
+});
+
+test('an empty home folder stays empty, so that a backup can go there', () => {
+  expect(cacheFolderOf('a', { HOME: join(home, 'work') })).toBeUndefined();
+  expect(readdirSync(join(home, 'work'))).toEqual([]);
 });
 
 test('only the newest installations keep their caches', () => {

@@ -1,7 +1,7 @@
 /** The options that the handle of a `StateMachine` shares with `node.propose` (docs/internals/machines.md, "Request ids and fences"). */
 
+import { OTHER_MASTER, type Conditions } from '@gaios/sm-base/internal';
 import { checkRequestId, type GaiosError } from '@gaios/sm-base';
-import { OTHER_MASTER, type Conditions } from '../protocol/service.ts';
 import type { HandleProposeOptions } from './types.ts';
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;

@@ -4,11 +4,11 @@
  */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import { hasConditions, isKeyed, needsBound } from '@gaios/machine/caller';
+import { isKeyed, needsBound } from '@gaios/machine/caller';
 import { FORWARDED_ANSWER_BYTES_MAX, FORWARDED_REQUEST_BYTES_MAX } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
-import { fieldsOf, type Fields } from '@gaios/sm-base/internal';
+import { hasConditions, fieldsOf, type Fields } from '@gaios/sm-base/internal';
 import { requestRows } from './requests.ts';
 import type { NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests.ts';
 
