@@ -50,6 +50,28 @@ test('TestKeys calls a stuck alarm once for each advance, and shows what a node 
     ).rejects.toThrow(text);
 });
 
+test('TestKeys answers a repeated requestId with the first result', async () => {
+  const keys = new TestKeys(new Leases());
+  const propose = (key, number, clientId = 'runner') =>
+    keys.keyed(key).propose(acquire('x', 0), { requestId: { clientId, number } });
+  expect(await Promise.all([propose('a', 1), propose('a', 1)])).toEqual([true, true]);
+  expect([await propose('a', 2), await propose('a', 1, 'other'), await propose('a', 1)]).toEqual([
+    false,
+    false,
+    true,
+  ]);
+  expect((await keys.keyed('a').read({ type: 'state' })).operations).toBe(3);
+  expect([await propose('b', 2), keys.keys()]).toEqual([false, ['a']]);
+
+  for (let number = 3; number <= 65; number++) await propose('a', number);
+  await expect(propose('a', 1)).rejects.toMatchObject({ code: 'REQUEST_EXPIRED', outcome: 'unknown' });
+  for (const requestId of ['abc', '', null])
+    await expect(keys.keyed('a').propose(acquire('x', 0), { requestId })).rejects.toMatchObject({
+      code: 'INVALID_ARGUMENT',
+      outcome: 'not-executed',
+    });
+});
+
 test('simulate moves the keys under faults, and every lease expires', async () => {
   const tenants = ['a', 'b', 'c', 'd', 'e', 'f'];
   let hooks = 0;

@@ -1,11 +1,13 @@
 /** `TestKeys`: a `KeyedStateMachine` without a cluster, for unit tests. */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
+import { ClientTable } from '@gaios/core';
 import { checkValue, isKeyedMachine, keyGroupsOf, systemClock } from '@gaios/engine/internal';
 import { CallError, slotOfKey } from '@gaios/machine/caller';
 import type { KeyedHandle, LiveOptions, StateMachineHandle } from '@gaios/machine/caller';
 import { invalid, keyedHandle } from '@gaios/machine/internal';
-import type { ExecuteContext, KeyedTypes, StateMachine } from '@gaios/sm-base';
+import { checkRequestId, GaiosError } from '@gaios/sm-base';
+import type { ExecuteContext, KeyedTypes, RequestId, StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
 import type { Alarm, AlarmFunction, AlarmQuery } from '@gaios/sm-keyed/internal';
 import { checkNames, type OptionNames } from '../util/options.ts';
@@ -42,6 +44,8 @@ export class TestKeys<M extends StateMachine & KeyedTypes> {
   /** The keys that have had an operation. */
   readonly #used = new Set<string>();
   readonly #watchers = new Set<() => void>();
+  /** The encoded results by request id. All keys share the table, as the keys of one group do. */
+  readonly #results = new ClientTable<Uint8Array>();
   #nowMs: number;
   #instanceId = 0;
   #run: AlarmFunction<M> | undefined;
@@ -61,10 +65,11 @@ export class TestKeys<M extends StateMachine & KeyedTypes> {
     return this.#nowMs;
   }
 
-  /** Returns the handle for a key, as `node.keyed` does. Its calls ignore their options, except the `signal` of `live`. */
+  /** Returns the handle for a key, as `node.keyed` does. Its calls ignore their options, except the `requestId` of `propose` and the `signal` of `live`. */
   keyed(key: string): KeyedHandle<M> {
     const handle = {
-      propose: (value: Uint8Array) => this.#propose(key, value),
+      propose: (value: Uint8Array, options?: { readonly requestId?: RequestId }) =>
+        this.#propose(key, value, options?.requestId),
       read: (query: unknown) => new Promise((resolve) => resolve(decodeValue(this.#answer(key, query)))),
       live: (query: unknown, options?: LiveOptions) => this.#live(key, query, options?.signal),
     };
@@ -121,15 +126,36 @@ export class TestKeys<M extends StateMachine & KeyedTypes> {
     return this.#machine.query?.({ alarmOf: key } satisfies AlarmQuery, this.#contextOf(key)) as Alarm;
   }
 
-  async #propose(key: string, value: Uint8Array): Promise<unknown> {
+  async #propose(key: string, value: Uint8Array, given: RequestId | undefined): Promise<unknown> {
+    // Copy the id, because the caller may reuse its object while the schema runs.
+    const requestId = given && { clientId: given.clientId, number: given.number };
     try {
+      if (requestId !== undefined) checkRequestId(requestId);
       await checkValue(this.#machine, value, { groupIdx: 0, clock: systemClock, timeoutMs: 10_000 });
     } catch (error) {
       throw new CallError(error, 'not-executed');
     }
-    this.#instanceId++;
+    const first = requestId && this.#results.find(requestId);
+    if (first === 'expired')
+      throw new CallError(
+        new GaiosError('REQUEST_EXPIRED', undefined, { facts: { ...requestId } }),
+        'unknown',
+      );
+    if (first?.result !== undefined) return decodeValue(first.result.slice());
+    const instanceId = ++this.#instanceId;
     this.#used.add(key);
     const result = encoded(this.#machine.execute(value, this.#contextOf(key)), 'result');
+    if (requestId !== undefined) {
+      const { clientId, number } = requestId;
+      const { smId } = this.#machine;
+      this.#results.record(clientId, {
+        number,
+        smId,
+        instanceId,
+        batchIndex: 0,
+        result: new Uint8Array(result),
+      });
+    }
     await this.#machine.stateHash?.(0);
     this.#changed();
     return decodeValue(result);
