@@ -111,8 +111,9 @@ const oneOf = (all: readonly ListedMachine[], wanted: string, groupIdx?: number)
   );
   if (first !== undefined)
     throw usage(`several machines have the class ${wanted}; name one of ${texts.join(', ')}`);
+  const id = /^\d+$/.test(wanted) ? wanted : 'SM_ID';
   throw new CliError(
-    `there is no typed machine ${wanted}; the typed machines are ${texts.join(', ') || 'none'}. Only \`gaios call\` and \`gaios watch\` reach a StateMachine, by its id`,
+    `there is no typed machine ${wanted}; the typed machines are ${texts.join(', ') || 'none'}. To reach a StateMachine, give its smId and a method: \`gaios call ${id} propose JSON\`, \`gaios call ${id} read JSON\` or \`gaios watch ${id} read JSON\`. For a KeyedStateMachine, add \`--key KEY\``,
     {
       code: 'UNKNOWN_STATE_MACHINE',
     },

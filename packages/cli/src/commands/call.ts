@@ -20,14 +20,17 @@ export const registerCall: Register = (parent, io) => {
   const command = parent
     .command('call')
     .description(
-      'call a command or view of a typed machine; without a name, list the machines or their members',
+      'call a typed machine or a StateMachine; without a name, list the typed machines or their members',
     )
-    .argument('[machine]', "the machine's smName, its smId, or the name of its class")
-    .argument('[name]', 'the command or view')
-    .argument('[json]', 'the argument; - reads it from standard input')
+    .argument(
+      '[machine]',
+      "the machine's smId; for a typed machine, also its smName or the name of its class",
+    )
+    .argument('[name]', 'the command or view; for a StateMachine, propose or read')
+    .argument('[json]', 'the argument, operation or query; - reads it from standard input')
     .option(
       '--idempotency-key <key>',
-      'run the command only once for this key; a repeat gets the first answer',
+      'run a command of a typed machine only once for this key; a repeat gets the first answer',
     )
     .option('--all-groups', "call it in every group of the machine, and print each group's result")
     .addHelpText('after', EXIT_CODES)
@@ -73,6 +76,8 @@ export const registerCall: Register = (parent, io) => {
     'gaios call wallet',
     `gaios call wallet transfer '{"to": "bob", "cents": 500}' --key ann`,
     'gaios call wallet total --all-groups',
+    `gaios call 1 propose '{"type": "expire"}' --key acme`,
+    `gaios call 1 read '{"type": "holders"}' --key acme`,
   );
 };
 

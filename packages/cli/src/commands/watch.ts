@@ -17,14 +17,17 @@ export const registerWatch: Register = (parent, io) => {
   const command = parent
     .command('watch')
     .description(
-      'print the events of a typed machine as they happen, or each new result of a view; without a machine, list the machines',
+      'print the events of a typed machine as they happen, or each new result of a view or query; without a machine, list the typed machines',
     )
-    .argument('[machine]', "the machine's smName, its smId, or the name of its class")
+    .argument(
+      '[machine]',
+      "the machine's smId; for a typed machine, also its smName or the name of its class",
+    )
     .argument(
       '[name]',
-      'the feed or view to watch (default: all events, or a list of the feeds if the machine offers only feeds)',
+      'the feed or view to watch (default: all events, or a list of the feeds if the machine offers only feeds); for a StateMachine, read',
     )
-    .argument('[json]', 'the argument of the feed or view; - reads it from standard input')
+    .argument('[json]', 'the argument of the feed or view, or the query; - reads it from standard input')
     .action(
       async (
         wanted: string | undefined,
@@ -73,6 +76,7 @@ export const registerWatch: Register = (parent, io) => {
     'gaios watch queues',
     'gaios watch wallet mine --key ann --json',
     'gaios watch wallet balance --key ann',
+    `gaios watch 1 read '{"type": "holders"}' --key acme`,
   );
 };
 

@@ -61,6 +61,15 @@ test('gaios call and gaios watch need no key for a member that derives it', asyn
   });
 });
 
+test('gaios call says what to type for a StateMachine', async () => {
+  expect((await cli('call', '7')).err).toMatch(/`gaios call 7 read JSON`.*add `--key KEY`/);
+  expect((await cli('call', 'Seats', 'read', '{}')).err).toContain('`gaios call SM_ID read JSON`');
+  for (const command of ['call', 'watch'])
+    expect((await cli(command, '--help')).out).toContain(
+      `gaios ${command} 1 read '{"type": "holders"}' --key acme`,
+    );
+});
+
 test('HTTP finds the group of a feed, and OpenAPI asks for a key only where one is needed', async () => {
   const reader = (await get('/machines/shop/added?argument="tea"')).body.getReader();
   await cli('call', 'shop', 'add', '"tea"');
