@@ -62,7 +62,7 @@ test('a bad call stays out of the log', async () => {
   await start();
   const client = await cluster.connect();
   const refusals = [
-    ['acme', { ...acquire(), name: 5 }, 'argument.name'],
+    ['acme', { ...acquire(), name: 5 }, 'the value: operation.name: '],
     ['acme', { type: 'acquire', name: 'printer' }, 'add, remove or change operation.ttlMs'],
     ['acme', { ...acquire(), isAdmin: true }, 'add, remove or change operation.isAdmin'],
     ['acme', null, 'field "type"'],
@@ -84,6 +84,25 @@ test('a bad call stays out of the log', async () => {
   expect(await done(client.keyed(LEASES, 'acme').propose({ ttlMs: 5, name: '', type: 'acquire' }))).toBe(
     true,
   );
+});
+
+test('a handle names the cause of a wrong smId or option', async () => {
+  await start({ clients: { expose: [] } });
+  const client = await cluster.connect();
+  expect(() => client.keyed(8, 'a')).toThrow('machine 8 does not exist on the nodes');
+  await expect(done(client.keyed(LEASES, 'a').read({ type: 'names' }))).rejects.toThrow('clients.expose');
+  expect(() => client.stateMachine(8, { key: 'a', groups: 0 })).toThrow(/^a key needs groups/);
+  const propose = (...rest) =>
+    done(
+      cluster
+        .node(1)
+        .keyed(LEASES, 'a')
+        .propose(acquire(), ...rest),
+    );
+  await expect(propose({ requestId: 'abc' })).rejects.toThrow('propose: a requestId must have a clientId');
+  await expect(propose({ timeoutMs: 0 })).rejects.toThrow('propose: timeoutMs must be');
+  for (const argument of ['abc', { name: 'printer' }])
+    await expect(propose(argument)).rejects.toThrow('propose takes one argument, followed by options');
 });
 
 test('authorize sees the key of each call', async () => {

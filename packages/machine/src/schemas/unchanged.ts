@@ -17,7 +17,7 @@ export const checkUnchanged = (
   value: unknown,
   bytes: number,
 ): undefined | Promise<undefined> =>
-  checkSchema(name, schema, value, bytes, (output): undefined => {
+  checkSchema({ name, isMember: false }, schema, value, bytes, (output): undefined => {
     const path = differenceOf(value, output);
     if (path === undefined) return;
     throw invalid(
