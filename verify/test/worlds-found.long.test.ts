@@ -115,13 +115,10 @@ test('a throttled leader with the highest priority gives up, too, once its own c
   const few = { action: 'node.propose', pace: 'loops', count: 6, everyMs: 2_000, timeoutMs: 2_000 };
   const workloads = [{ ...world.callers[0].workloads[0], ...few }];
   const callers = [preferred, 2].map((nodeId) => ({ nodeId, workloads }));
-  const failuresIn = async (durationMs) => {
-    const { periods } = await current.play({ ...world, durationMs, preferred, callers });
-    return periods[1].map(({ failures }) => failures);
-  };
-  const inFirstMinute = await failuresIn(60_000);
-  expect(inFirstMinute[0]).not.toEqual({});
-  expect(await failuresIn(90_000)).toEqual(inFirstMinute);
+  const { periods } = await current.play({ ...world, durationMs: 60_000, preferred, callers });
+  const [early, late] = periods.map((period) => period.map(({ failures }) => failures));
+  expect(early[0]).not.toEqual({});
+  expect(late).toEqual([{}, {}]);
 }, 300_000);
 
 test('a leader with the highest priority stays during its import, while other callers take a fifth of the link', async () => {
