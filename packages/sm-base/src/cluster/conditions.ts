@@ -1,6 +1,6 @@
 /** The conditions that a call through the handle of a `StateMachine` can have. */
 
-import type { RequestId } from './request.ts';
+import type { RequestId } from '../request.ts';
 
 /** What `node.propose` takes too. Only a command for a machine on bytes may have these. */
 export interface Conditions {
