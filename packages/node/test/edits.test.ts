@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Node, session, StateMachine, StrictMachine } from 'gaios';
+import { KeyedStateMachine, Node, session, StateMachine, StrictMachine } from 'gaios';
 import { MemoryList } from '@gaios/test-harness/kinds';
 import { text, untext } from '@gaios/test-harness/machines';
 import { Shards } from '@gaios/test-harness/shards';
@@ -48,6 +48,26 @@ class Spread extends StrictMachine {
 const MOVABLE = 4;
 const Movable = Object.assign(class extends Shards {}, { groups: 1 });
 
+const LISTS = 5;
+
+class Lists extends KeyedStateMachine {
+  static groups = 1;
+  smId = LISTS;
+  initial() {
+    return [];
+  }
+  apply(list, operation) {
+    list.push(operation);
+    return list;
+  }
+  answer(list) {
+    return list;
+  }
+  alarmAt(list) {
+    return list.length === 1 ? 0 : undefined;
+  }
+}
+
 const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; called: Set<string> }> => {
   const seen: string[] = [];
   const called = new Set<string>();
@@ -82,7 +102,7 @@ const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; c
     // A machine without checkpoints would prevent those of group 0.
     stateMachines: (groupIdx) =>
       groupIdx === 0
-        ? [new MemoryList(), new Spread(), Object.assign(new Movable(), { smId: MOVABLE })]
+        ? [new MemoryList(), new Spread(), Object.assign(new Movable(), { smId: MOVABLE }), new Lists()]
         : [new Notes()],
   });
   const boot = async (nodeId: number): Promise<void> => {
@@ -183,6 +203,12 @@ const play = async (edit: (value: unknown) => void): Promise<{ seen: string[]; c
   }
   await use(make(node, 'allGroups', Spread, { urgent: true }), 'size', limit());
   await use(node, 'perform', Spread, 'notify', () => {}, { concurrency: 1 });
+  const alarm = (_key, list) => list.propose({ from: 'alarm' }).then(hook('alarm'));
+  for (const each of cluster.nodes) make(each, 'onAlarm', LISTS, alarm, limit());
+  const keyed = make(node, 'keyed', LISTS, 'key', {});
+  await use(keyed, 'propose', { items: ['a'] }, limit());
+  for (let repeat = 0; repeat < 2; repeat++) await use(keyed, 'read', { all: [true] }, limit());
+  await use(make(node, 'listKeys', LISTS, limit()), 'next');
   await use(node, 'locateSlot', MOVABLE, 7, limit());
   await use(node, 'scanSlots', MOVABLE, 'all', limit());
   await use(node, 'read', 0, MOVABLE, 'key', { place: { slot: 7, epoch: 0 }, ...limit() });
