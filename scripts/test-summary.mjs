@@ -3,6 +3,9 @@
 /** What test/support/needs.ts appends to the title of a test that it skips. */
 const NEEDS = / \[needs (.+)\]$/;
 
+/** What the conformance suite appends to a check of a feature that the class lacks. No machine could run such a check. */
+const DOES_NOT_APPLY = / \[does not apply: .+\]$/;
+
 /** On a busy machine most files are slow, and the slowest say enough. */
 const SLOW_FILES_SHOWN = 10;
 
@@ -22,15 +25,16 @@ const slowLines = (slowFiles) =>
  * `skipped` holds the titles of the skipped tests. They are listed by what they need; those that a filter left out are
  * only counted. Returns the lines, and the number of failures that the last one states.
  */
-export const closingLines = ({ passed, failed, skipped, slowFiles = [] }, { skipsFail }) => {
+export const closingLines = ({ passed, failed, skipped: titles, slowFiles = [] }, { skipsFail }) => {
+  const skipped = titles.filter((title) => !DOES_NOT_APPLY.test(title));
   const titlesByNeed = new Map();
   for (const title of skipped) {
     const need = NEEDS.exec(title)?.[1];
     if (need !== undefined) titlesByNeed.set(need, [...(titlesByNeed.get(need) ?? []), title]);
   }
-  const lines = [...titlesByNeed].flatMap(([need, titles]) => [
+  const lines = [...titlesByNeed].flatMap(([need, ofNeed]) => [
     `Skipped without ${need}`,
-    ...titles.map((title) => `  ${title.replace(NEEDS, '')}`),
+    ...ofNeed.map((title) => `  ${title.replace(NEEDS, '')}`),
   ]);
   if (skipped.length > 0)
     lines.push(`${skipped.length} skipped${skipsFail ? ', which fails with CI=true' : ''}`);

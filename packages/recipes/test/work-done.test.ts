@@ -33,11 +33,11 @@ test('a map passes a value on as bytes once it has stored it, and needs no draft
   const { cluster, run } = await start();
   const map = new ReplicatedMap(cluster.node(1));
   await run(map.set('first', 0));
-  // The caller, the schema, the entry and the state; the node and the replica.
+  // Only the caller encodes the value. The node and the replica pass its bytes on.
   expect(await workOf(() => run(map.set('key', VALUE)))).toEqual({
     result: 2,
-    encoded: 4,
-    decoded: 2,
+    encoded: 1,
+    decoded: 0,
     drafts: 0,
   });
   // Only the caller.
@@ -60,7 +60,7 @@ test('a queue passes a body on as bytes once it has stored it, and needs no draf
     return job.body;
   };
   await run(pass(0));
-  expect(await workOf(() => run(pass(VALUE)))).toEqual({ result: VALUE, encoded: 4, decoded: 3, drafts: 0 });
+  expect(await workOf(() => run(pass(VALUE)))).toEqual({ result: VALUE, encoded: 1, decoded: 1, drafts: 0 });
   await cluster.close();
 });
 

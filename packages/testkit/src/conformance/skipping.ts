@@ -40,7 +40,7 @@ export const declareChecks = (framework: TestFramework, fixture: Fixture, checks
       if (skipped !== undefined) (given[0] ?? this)?.skip?.(skipped);
     };
     if (reason === undefined) framework.it(title, body);
-    else it.skip?.(`${title} (${reason})`, body);
+    else it.skip?.(`${title} [does not apply: ${reason}]`, body);
   }
   if (sample !== undefined) void discard(fixture, sample);
 };

@@ -240,7 +240,7 @@ describe('a check that does not apply is skipped', () => {
     let titles;
     const disposed = new Promise((resolve) => (titles = skippedFor(() => new Tally(), resolve)));
     expect(titles).toHaveLength(8);
-    expect(titles).toContain(`${BATCHES} (the class has no executeBatch)`);
+    expect(titles).toContain(`${BATCHES} [does not apply: the class has no executeBatch]`);
     expect(await disposed).toBeInstanceOf(Tally);
     expect(skippedFor(() => Promise.reject(new Error('not yet')))).toEqual([]);
     expect(skippedFor(() => JSON.parse('not yet'))).toEqual([]);
