@@ -10,7 +10,10 @@ import { GaiosError, type FileStat, type FileSystem, type OpenFile, type OpenMod
 import { roomOf } from '@gaios/sm-base/internal';
 
 const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR } = constants;
-/** Does not exist on Windows. Links are rare there, and callers check with `stat` first. */
+/**
+ * The flag that makes `open` refuse a symbolic link. Windows lacks this flag, so it is 0 there. Links are rare on
+ * Windows, and callers check with `stat` first.
+ */
 const O_NOFOLLOW = constants.O_NOFOLLOW ?? 0;
 
 const FLAGS: Readonly<Record<OpenMode, number>> = {
@@ -37,7 +40,7 @@ const attempt = async <T>(operation: string, path: string, act: () => Promise<T>
   }
 };
 
-/** Returns `instead` if the path does not exist. */
+/** Runs `act`, and returns `instead` if `act` fails because the path does not exist. */
 const unlessMissing = async <T>(instead: T, act: () => Promise<T>): Promise<T> => {
   try {
     return await act();
@@ -47,7 +50,10 @@ const unlessMissing = async <T>(instead: T, act: () => Promise<T>): Promise<T> =
   }
 };
 
-/** Yarn's Plug'n'Play replaces `open`, and `sync()` of its handles throws. */
+/**
+ * Syncs a file by its descriptor. `FileHandle.sync()` is avoided, because it throws under Yarn's Plug'n'Play, which
+ * replaces `open`.
+ */
 const sync = ({ fd }: FileHandle): Promise<void> => promisify(fsync)(fd);
 
 class NodeFile implements OpenFile {
@@ -69,7 +75,8 @@ class NodeFile implements OpenFile {
   }
 
   async write(bytes: Uint8Array, position: number): Promise<void> {
-    // On a nearly full disk, a write may be short. The next one then fails with the reason.
+    // Write until all bytes are written, since a write on a nearly full disk may take only a part. The next write then
+    // fails with the reason.
     for (let done = 0; done < bytes.length;) {
       const { bytesWritten } = await attempt('write', this.#path, () =>
         this.#handle.write(bytes, done, bytes.length - done, position + done),
@@ -108,7 +115,10 @@ const kindOf = (stats: Awaited<ReturnType<typeof lstat>>): FileStat['kind'] => {
   return stats.isFile() ? 'file' : 'other';
 };
 
-/** `permissions` are those of new folders. New files get them without the right to execute. */
+/**
+ * Returns a file system that creates folders with these `permissions`. New files get the same permissions, without the
+ * execute bits.
+ */
 const filesWith = (permissions: number): FileSystem => ({
   makeFolder: async (path) => {
     await attempt('makeFolder', path, () => mkdir(path, { recursive: true, mode: permissions }));
@@ -144,7 +154,7 @@ const filesWith = (permissions: number): FileSystem => ({
     attempt('stat', one, () =>
       unlessMissing(false, async () => {
         const [a, b] = await Promise.all([lstat(one, { bigint: true }), lstat(other, { bigint: true })]);
-        // Some file systems number no files.
+        // Some file systems report the inode number 0 for every file, so 0 does not prove that the files are the same.
         return a.ino !== 0n && a.ino === b.ino && a.dev === b.dev;
       }),
     ),
@@ -153,7 +163,7 @@ const filesWith = (permissions: number): FileSystem => ({
 
 export const nodeFiles: FileSystem = filesWith(0o777);
 
-/** For a node's own data. Of other users, only the members of a file's group may read it. */
+/** The file system for a node's own data. Only a file's owner and the members of its Unix group can access it. */
 export const dataFiles: FileSystem = filesWith(0o770);
 
 /**

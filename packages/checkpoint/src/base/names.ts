@@ -10,7 +10,7 @@ import { NAME_BYTES_MAX, PATH_BYTES_MAX, PATH_DEPTH_MAX } from './limits.ts';
 const encoder = new TextEncoder();
 const bytesOf = (text: string): number => encoder.encode(text).length;
 
-/** Control characters, including NUL, and lone surrogates, which systems encode differently. */
+/** Matches control characters, including NUL, and lone surrogates, which operating systems encode differently. */
 const UNPRINTABLE = /[\p{Cc}\p{Cs}]/u;
 
 const whyNot = (path: string): string | undefined => {
@@ -55,8 +55,9 @@ const INSTANCE_DIGITS = 15;
 const HASH_DIGITS = 16;
 
 /**
- * The id consists of the instance, so that folders sort by it, and a hash of the manifest. Checkpoints with the same
- * content have the same id on all nodes, so a transfer can continue with another sender.
+ * Returns the id of a checkpoint. It consists of the instance, so that folders sort by instance, and a hash of the
+ * manifest. Checkpoints with the same content have the same id on all nodes, so a transfer can continue with another
+ * sender.
  */
 export const checkpointId = (instanceId: number, manifestSha256: string): string =>
   `${String(instanceId).padStart(INSTANCE_DIGITS, '0')}-${manifestSha256.slice(0, HASH_DIGITS)}`;
@@ -73,13 +74,28 @@ export const MANIFEST_NAME = 'manifest';
 export const MAKING = '.making';
 export const RECEIVING = '.receiving';
 export const PROGRESS = 'progress';
-/** Prefix of a name that ends with the instance at which this replica was found to differ from the others. */
+/**
+ * The prefix of the empty folder `differs-<instance>`, which records the instance at which this replica was found to
+ * differ from the others.
+ */
 export const DIFFERS = 'differs-';
-/** Prefix of a checkpoint that is damaged. It may be the only copy of some data, and stays until a later one is sound. */
+/**
+ * The prefix that the folder of a damaged checkpoint gets. The checkpoint may be the only copy of some data, so it is
+ * kept until a later checkpoint is known to be intact.
+ */
 export const DAMAGED = 'damaged-';
-/** Prefix of a folder with the checkpoints of another cluster or incarnation, which ends with the gid of its first group. */
+/**
+ * The prefix of a folder that holds the checkpoints of another cluster, or of another incarnation of a group. The name
+ * continues with the gid of the first group in the folder.
+ */
 export const FOREIGN = 'set-aside-gid-';
-/** The whole name counts, since an operator may have put a copy beside such a folder. */
+/**
+ * Whether this is the name of a folder with checkpoints that were set aside. The whole name must match, since an
+ * operator may have put a copy with a similar name beside such a folder.
+ */
 export const isForeignFolder = (name: string): boolean => /^set-aside-gid-\d+(-outvoted-\d+)?$/.test(name);
-/** Prefix of a checkpoint that is being removed, so that an incomplete folder never has the name of a complete one. */
+/**
+ * The prefix that a checkpoint's folder gets before it is removed, so that a half-deleted folder never has the name of
+ * a complete checkpoint.
+ */
 export const GONE = '.gone-';

@@ -8,8 +8,9 @@ const MiB = 1024 * KiB;
 
 export interface TransferOptions {
   /**
-   * How much of a file one message covers; a multiple of 4 KiB. Small compared with the window, large compared with the
-   * header, and together with it at most the 256 KiB that the transport sends in one piece.
+   * How many bytes of a file one message covers. It must be a multiple of 4 KiB. The default is small compared with
+   * `windowBytes`, and large compared with a message's header. With the header, it fits into the 256 KiB that the
+   * transport sends in one piece.
    */
   readonly chunkBytes: number;
   /**
@@ -32,7 +33,8 @@ export interface TransferOptions {
    */
   readonly resendMs: number;
   /**
-   * The sender gives up if it hears nothing from the receiver for this time. The receiver asks again when it is back.
+   * The sender gives up a transfer if it hears nothing from the receiver for this time. A receiver that comes back asks
+   * for the checkpoint again.
    */
   readonly giveUpMs: number;
   /** If the receiver hears nothing from the sender for this time, it continues with the same sender or another one. */
@@ -45,14 +47,18 @@ export interface TransferOptions {
   readonly retryMinMs: number;
   readonly retryMaxMs: number;
   /**
-   * How many checkpoints a node sends at the same time. They share one disk and one rate, so more would each be slower.
+   * How many checkpoints a node sends at the same time. All transfers share one disk and one rate limit, so allowing
+   * more would only make each of them slower.
    */
   readonly transfersMax: number;
-  /** How long the log is kept for a receiver that is silent. It may be restarting, or dead. */
+  /** How long the sender keeps its log for a receiver that has gone silent. The receiver may be restarting, or dead. */
   readonly holdMs: number;
   /** How often a receiver reports its progress while it catches up. */
   readonly reportMs: number;
-  /** The receiver saves its position after this many bytes. After a crash, it asks again for later ones. */
+  /**
+   * The receiver saves its position on disk each time it has received this many bytes. After a crash, it asks again for
+   * the bytes after the saved position.
+   */
   readonly markEveryBytes: number;
 }
 
@@ -75,7 +81,9 @@ export const TRANSFER_DEFAULTS: TransferOptions = {
   markEveryBytes: 32 * MiB,
 };
 
-/** Fills in what is not set. @throws GaiosError INVALID_OPTIONS, `facts.violations` */
+/**
+ * Adds the defaults to the given options, and validates them. @throws GaiosError INVALID_OPTIONS, `facts.violations`
+ */
 export const transferOptions = (given: Partial<TransferOptions> = {}): TransferOptions => {
   const options: TransferOptions = { ...TRANSFER_DEFAULTS, ...given };
   const violations = Object.entries(options)

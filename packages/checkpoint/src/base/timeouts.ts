@@ -1,49 +1,82 @@
-/** The fixed times of checkpoints, holds, purges and healing, in ms. Those that `TransferOptions` can change are in options.ts. */
+/**
+ * The fixed timeouts and intervals of checkpoints, holds, purges and healing, in ms. The times that `TransferOptions`
+ * can change are in options.ts.
+ */
 export const TIMEOUTS = {
-  /** Between two looks at something that reports no change, such as a hold or a free place, and after a failure of the disk. */
+  /**
+   * The interval for polling a condition that sends no notification, such as the end of a hold or a free transfer slot.
+   * It is also the delay before a retry after a disk error.
+   */
   pollMs: 1_000,
-  /** Until a checkpoint that is owed, a check or a replay is tried again. */
+  /** The delay before an overdue checkpoint, the check of a checkpoint, or a replay is tried again. */
   retryMs: 5_000,
-  /** Between two questions to the peers for which log is held. A thousand groups may wait for the same slow node. */
+  /**
+   * How often a group asks for the progress of the peers for which it keeps old log. The interval is long, because a
+   * thousand groups may be waiting for the same slow node.
+   */
   askPeersMs: 10_000,
-  /** An offered checkpoint is held for this long, so that the offer is still good when it is taken. */
+  /**
+   * How long a node keeps a checkpoint after offering it, so that the checkpoint still exists when the peer accepts the
+   * offer.
+   */
   offerHoldMs: 2_000,
-  /** The longest wait for the sender's log after a load, while no other peer has that log. */
+  /**
+   * How long a node that has loaded a checkpoint waits at most for the sender to supply the log after it, if no other
+   * peer has that log.
+   */
   senderPatienceMs: 5_000,
   /** The longest wait for an acknowledgement before a sender repeats a message. */
   resendMaxMs: 30_000,
-  /** The holds of a backup lapse if its node has not renewed them for this long. */
+  /** How long a node keeps a checkpoint for a backup, unless the node that runs the backup renews the hold. */
   backupHoldMs: 120_000,
-  /** How long the checkpoint of an only voter waits until the log has stored what is chosen. */
+  /** How long a checkpoint waits at most for the log to become durable, if this node is the group's only voter. */
   flushMs: 2_000,
-  /** How long the deletion of a group waits for what it is still writing. */
+  /** How long the deletion of a group waits for the group's last checkpoint work to end. */
   lastWorkMs: 2_000,
-  /** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */
+  /**
+   * How long a starting node retries file operations that fail for a lack of resources. After the start, they are
+   * retried until the node stops.
+   */
   openingMs: 10_000,
-  /** Between two searches for folders that were set aside. */
+  /** The minimum time between two searches of the disk for folders that were set aside. */
   setAsideMs: 10_000,
   purge: {
-    /** How long a member's answer waits for its step to end. Short requests show soon whether a message was lost. */
+    /**
+     * How long a member waits for its step of the purge to end, before it answers a request anyway. Requests are kept
+     * short, so that a lost message is noticed soon.
+     */
     stepWaitMs: 1_000,
-    /** The limit on a request to a member. It includes `stepWaitMs`. */
+    /** The timeout of a request to a member. It includes `stepWaitMs`. */
     answerMs: 5_000,
-    /** The limit on the last request, which lists the backups. They may be on S3. */
+    /**
+     * The timeout of the last request of a purge. It is longer because that request lists the backups, which may be on
+     * S3.
+     */
     finishMs: 30_000,
-    /** Until a request that got no answer is sent again. */
+    /** The delay before a request that got no answer is sent again. */
     askAgainMs: 250,
-    /** The time for a member to say why its step has not ended. */
+    /** The extra time after the timeout of a step, in which a member can report why the step has not ended. */
     reportMs: 2_000,
-    /** Watchers get this long to fetch the events that are about to go, and messages to arrive. */
+    /**
+     * How long a purge waits before it deletes events, so that watchers can still fetch them, and messages in flight
+     * can arrive.
+     */
     graceMs: 2_000,
-    /** Until a member repeats a part of its step after a transient error. */
+    /** The delay before a member retries a part of its step after a transient error. */
     retryMs: 200,
-    /** The limit on one proposal. */
+    /** The timeout of one proposal. */
     attemptMs: 5_000,
-    /** A group without a leader for this long fails the step, and the other groups go on. */
+    /**
+     * How long a member retries its proposals in one group. If the group has no leader for this long, the step fails
+     * for that group, and the other groups go on.
+     */
     proposingMs: 30_000,
-    /** Between two checks whether a purge is due. */
+    /** The interval between two checks of whether a purge is due. */
     dueMs: 2_000,
-    /** A member may be up and still not answer. Each purge is much work for the others, so the waits double up to this. */
+    /**
+     * The longest delay before an unfinished purge is repeated. The delay doubles each time, because a member may be up
+     * and still never answer, and each purge is much work for the other members.
+     */
     repeatMaxMs: 3_600_000,
   },
 } as const;

@@ -1,6 +1,7 @@
 /**
- * Checks what a state machine hands over for a checkpoint. It may be plain JavaScript, and a wrong shape would be stored
- * as garbage that matches its hash. Each check throws an error that says what was expected.
+ * Validates what a state machine returns for a checkpoint. The machine may be written in plain JavaScript, and a value
+ * of the wrong shape would be stored as garbage that still matches its hash. Each check throws an error that says what
+ * was expected.
  */
 
 import type { CheckpointFiles, Snapshot, StateMachine } from '@gaios/sm-base';
@@ -8,7 +9,7 @@ import type { CheckpointFiles, Snapshot, StateMachine } from '@gaios/sm-base';
 const has = (value: unknown, method: PropertyKey): boolean =>
   typeof value === 'object' && value !== null && typeof Reflect.get(value, method) === 'function';
 
-/** Names the type and never the content, which belongs to the user. */
+/** Describes the type of a value for an error message. It leaves out the content, which is the user's data. */
 const typeOf = (value: unknown): string => {
   if (value === undefined || value === null || typeof value === 'number') return String(value);
   if (has(value, 'then')) return 'a promise';
@@ -19,10 +20,16 @@ const typeOf = (value: unknown): string => {
 const wrong = (expected: string, got: unknown): TypeError =>
   new TypeError(`${expected}, but got ${typeOf(got)}`);
 
-/** Nobody waits for this result. If it is a promise that rejects, the process must not end. */
+/**
+ * Discards a result that nobody awaits. If the result is a promise, its rejection is caught, so that it does not end
+ * the process.
+ */
 export const ignore = (result: unknown): void => void Promise.resolve(result).catch(() => {});
 
-/** Releases the snapshot if it is refused, since it may keep old versions of the state alive. */
+/**
+ * Validates the result of `beginSnapshot`. An invalid snapshot is aborted before the error is thrown, since it may keep
+ * old versions of the state in memory.
+ */
 export const checkSnapshot = (snapshot: Snapshot): Snapshot => {
   const bytes: unknown = (snapshot as Partial<Snapshot> | undefined)?.bytes;
   const isPieces = has(bytes, Symbol.asyncIterator) || has(bytes, Symbol.iterator);
@@ -45,7 +52,10 @@ export const checkPiece = (piece: Uint8Array): Uint8Array => {
   throw wrong('each piece of a snapshot must be a Uint8Array or Buffer', piece);
 };
 
-/** Returns a copy with sorted names, which the state machine can no longer change. */
+/**
+ * Validates the result of `getCheckpointState`. Returns a copy with sorted file names, which the state machine cannot
+ * change afterwards.
+ */
 export const checkFiles = (state: CheckpointFiles | undefined): CheckpointFiles => {
   if (typeof state !== 'object' || state === null)
     throw wrong('getCheckpointState must return { directory, files }', state);
@@ -72,11 +82,17 @@ export const checkFiles = (state: CheckpointFiles | undefined): CheckpointFiles 
     : { ...checked, instanceId: checkInstanceId('`instanceId` of getCheckpointState', instanceId) };
 };
 
-/** The last instance that the state machine's own state contains. Nothing, and -1 as in phxpaxos, mean 0. */
+/**
+ * Returns the last instance that the state machine's own state contains. If the machine returns nothing, or -1 as in
+ * phxpaxos, the result is 0.
+ */
 export const instanceOf = (machine: StateMachine, groupIdx: number): number =>
   checkInstanceId('the result of getCheckpointInstanceId', machine.getCheckpointInstanceId(groupIdx) ?? 0);
 
-/** Database drivers return large integers as bigints or digits. */
+/**
+ * Converts a machine's instance id to a number, or throws. It also accepts a bigint or a string of digits, since
+ * database drivers return large integers in these forms.
+ */
 const checkInstanceId = (what: string, given: unknown): number => {
   const isDigits = typeof given === 'bigint' || (typeof given === 'string' && /^-?\d+$/.test(given));
   const instanceId = isDigits ? Number(given) : given;

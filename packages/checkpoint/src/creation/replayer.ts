@@ -14,30 +14,30 @@ export interface ReplayOperation {
   readonly instanceId: number;
   readonly batchIndex: number;
   readonly nowMs: number;
-  /** The version in force of its machine. Default 1. */
+  /** The version of the operation's state machine that is in force at this operation. Default 1. */
   readonly version?: number;
-  /** The cluster version in force for it. Default: the newest. */
+  /** The cluster version that is in force at this operation. Default: the newest. */
   readonly clusterVersion?: number;
   readonly smId: number;
   readonly value: Uint8Array;
-  /** As in `ExecuteContext`. */
+  /** `slot` and `move` have the same meaning as in `ExecuteContext`. */
   readonly slot?: number | undefined;
   readonly move?: 'import' | 'drop' | undefined;
 }
 
-/** Sizes the batches of one state machine by the time that they take. */
+/** Limits the number of operations in a batch of one state machine, according to how long its earlier batches took. */
 interface BatchLimit {
   readonly count: number;
   begin(): void;
   end(count: number): void;
 }
 
-/** The time that the replay shares with all other work of state machines. */
+/** The time slice of the event loop that the replay shares with all other work of state machines. */
 interface SharedSlice {
   mayWork(): boolean;
-  /** A call of a state machine has returned. */
+  /** Call this after each call of a state machine. */
   worked(): void;
-  /** Resolves when there may be time again. */
+  /** Resolves when the replay should ask `mayWork` again. */
   next(): Promise<void>;
   newBatchLimit(): BatchLimit;
 }
@@ -45,7 +45,9 @@ interface SharedSlice {
 export interface ReplayerPorts {
   readonly groupIdx: number;
   readonly time: Time;
-  /** Without it, only `sliceCount` makes the replay yield. */
+  /**
+   * The shared time slice. Without it, the replay yields to the event loop only after every `sliceCount` operations.
+   */
   readonly slice?: SharedSlice;
   /** The last instance that the active state has executed. */
   availableUpTo(): number;
@@ -61,7 +63,7 @@ export interface ReplayerPorts {
    */
   open(instanceId: number, value: Uint8Array): readonly ReplayOperation[];
   machine(smId: number): StateMachine | undefined;
-  /** A state machine threw, or the log could not be read. The replay will retry. */
+  /** Called when a state machine has thrown, or the log could not be read. The replay will retry. */
   stalled(error: unknown, instanceId: number): void;
 }
 
@@ -101,9 +103,12 @@ export class Replayer {
   readonly #containedUpTo = new Map<number, number>();
   readonly #batchLimits = new Map<number, BatchLimit | undefined>();
   #instanceId: number;
-  /** The operations of instances that are already open. Kept until `#choose`, since no instance can be opened twice. */
+  /**
+   * The operations that `ports.open` has returned. They are kept here until `#choose` has filtered them without an
+   * error, since an instance cannot be opened twice.
+   */
   #opened: readonly ReplayOperation[] = [];
-  /** The opened operations that are to be executed. */
+  /** The operations that `#choose` has selected for execution. */
   #operations: readonly ReplayOperation[] = [];
   #next = 0;
   #openUpTo: number;
@@ -111,12 +116,15 @@ export class Replayer {
   #isClaimed = false;
   #paused = false;
   #running = false;
-  /** The last call to a state machine. */
+  /** The promise of the latest call to a state machine, for which `stop` waits. */
   #working: Promise<unknown> = Promise.resolve();
   #stopped = false;
   #attempt = 0;
 
-  /** `instanceId` is that of the framework state that `open` uses. */
+  /**
+   * `instanceId` is the last instance that the framework state behind `ports.open` contains. The replay begins after
+   * it.
+   */
   constructor(ports: ReplayerPorts, options: Partial<ReplayerOptions>, instanceId: number) {
     this.#ports = ports;
     this.#options = { ...REPLAYER_DEFAULTS, ...options };
@@ -125,7 +133,7 @@ export class Replayer {
     this.#retry = new Alarm(ports.time, () => void this.#run());
   }
 
-  /** The last instance that is executed in the checkpoint states. */
+  /** The last instance that the replay has completely executed. */
   get instanceId(): number {
     return this.#instanceId;
   }
@@ -135,7 +143,8 @@ export class Replayer {
   }
 
   /**
-   * Starts no further operation; one may still be running. A checkpoint that waits for the replay continues to wait.
+   * Pauses the replay. No further operation starts, but one may still be running. A checkpoint that waits for the
+   * replay continues to wait.
    */
   pause(): void {
     this.#paused = true;
@@ -172,7 +181,7 @@ export class Replayer {
     });
   }
 
-  /** The checkpoint is finished, or aborted. */
+  /** Lets the replay continue after `runTo`. Call this when the checkpoint is finished or aborted. */
   release(): void {
     this.#isClaimed = false;
     this.#waiter?.reject(new GaiosError('ABORTED'));
@@ -193,7 +202,10 @@ export class Replayer {
     return !this.#stopped && !this.#paused && !this.#retry.isSet;
   }
 
-  /** The replay must not pass the instance of a checkpoint, and stands still while the checkpoint is made. */
+  /**
+   * The last instance that the replay may execute. The replay must not pass the instance of a checkpoint, and stands
+   * still while that checkpoint is made.
+   */
   get #limit(): number {
     if (this.#isClaimed) return this.#waiter?.instanceId ?? this.#instanceId;
     return this.#ports.availableUpTo();
@@ -235,7 +247,10 @@ export class Replayer {
     return true;
   }
 
-  /** Called again if `getCheckpointInstanceId` of a state machine throws. */
+  /**
+   * Selects the opened operations that have to be executed. If a machine's `getCheckpointInstanceId` throws, `#opened`
+   * stays as it is, and this method is called again.
+   */
   #choose(): void {
     this.#operations = this.#opened.filter((operation) => this.#isWanted(operation));
     this.#next = 0;
@@ -324,6 +339,9 @@ export class Replayer {
   }
 }
 
-/** A copy, because a state machine may change the value and then throw, and the operation is retried. */
+/**
+ * Returns a copy of the operation's value. A state machine may change the value and then throw, and the retry needs the
+ * original bytes.
+ */
 const copyOf = (machine: StateMachine, operation: ReplayOperation): Uint8Array =>
   valueFor(machine, { ...operation, value: new Uint8Array(operation.value) });

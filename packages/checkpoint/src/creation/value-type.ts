@@ -1,9 +1,12 @@
-/** Decides the type of the value that a machine gets. Execution, the replay for a checkpoint and offline replays all ask here. */
+/**
+ * Decides whether a machine gets an operation's value as a Buffer or as a plain Uint8Array. Normal execution, the
+ * replay for a checkpoint and offline replays all use this file.
+ */
 
 import { RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import { isTyped, RUNS_ON_THREADS, type LoggedOperation } from '@gaios/sm-base/internal';
 
-/** Kept here, because the global is a getter, which is slow to read for each operation. */
+/** `Buffer` is cached here, because the global is a getter, which is too slow to call for each operation. */
 const { Buffer } = globalThis;
 
 /** A Buffer that shares its memory with the value. */
@@ -14,8 +17,9 @@ const asPlain = (value: Uint8Array): Uint8Array =>
   Buffer.isBuffer(value) ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength) : value;
 
 /**
- * What a machine gets as an operation's value. A user's `StateMachine` gets a Buffer from cluster version 3 on. Older entries
- * replay with the type that they had: a plain Uint8Array, or a Buffer under cluster version 1 on a thread.
+ * Returns an operation's value in the type that this machine gets. A user's `StateMachine` gets a Buffer from cluster
+ * version 3 on. An older entry is replayed with the type that it had originally: a plain Uint8Array, or a Buffer if the
+ * machine runs on a thread and the entry is of cluster version 1.
  */
 export const valueFor = (
   machine: StateMachine,

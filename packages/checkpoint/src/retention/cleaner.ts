@@ -1,6 +1,7 @@
 /**
- * Decides which part of a group's log can be deleted, and how fast. It turns the facts about a group into the holds that
- * they imply, and does no I/O. Peers that are very far behind hold no log, and are sent a checkpoint instead.
+ * Decides which part of a group's log can be deleted, and how fast. It does no I/O. From the facts about a group, it
+ * derives holds, each of which keeps a part of the log from being deleted. No log is kept for peers that are very far
+ * behind. They are sent a checkpoint instead.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -14,7 +15,10 @@ export interface CleanerOptions {
   readonly intervalMs: number;
   /** The log is not kept for a live peer that is further behind the checkpoint than this. */
   readonly lagCountMax: number;
-  /** Nothing is deleted for this time after a start, until receivers of a checkpoint have reported again. */
+  /**
+   * Nothing is deleted for this time after a start, so that nodes which were receiving a checkpoint can report again
+   * which log they need.
+   */
   readonly settleMs: number;
 }
 
@@ -34,32 +38,41 @@ export interface CleanerFacts {
   /** The first instance that each receiver of a checkpoint still needs (`Provider.holds`). */
   readonly holds: readonly number[];
   /**
-   * A value at this instance is damaged, and no peer has it any more. The log up to it is useless to peers that still
-   * have to learn. 0 if there is none.
+   * An instance whose value is damaged, and which no peer has any more, or 0 if there is none. The log up to this
+   * instance is useless to peers that are still catching up.
    */
   readonly lostUpTo: number;
-  /** Log below this instance is too large to be kept for `holdCount`. Absent: none is. */
+  /**
+   * `holdCount` keeps no log below this instance, because that log would exceed the limit in bytes. If absent, the
+   * limit is not reached.
+   */
   readonly holdFrom?: number;
-  /** Log below this instance is too large to be kept for a live peer. Absent: none is. */
+  /**
+   * No log below this instance is kept for a lagging live peer, because it would exceed the limit in bytes. If absent,
+   * the limit is not reached.
+   */
   readonly lagFrom?: number;
   /** The other members. */
   readonly peers: readonly { readonly chosenUpTo: number; readonly isLive: boolean }[];
 }
 
-/** What a node knows besides. */
+/** `CleanerFacts`, with the further facts that the engine knows about a group's log. */
 export interface LogFacts extends CleanerFacts {
   readonly peers: readonly (CleanerFacts['peers'][number] & { readonly nodeId?: number })[];
   /** The instances of the older checkpoints, oldest first. */
   readonly older?: readonly number[];
-  /** The log up to here is from before an upgrade, and of no use as a reserve. */
+  /** The log up to this instance is from before an upgrade, so it is not kept as a reserve for lagging peers. */
   readonly releasedUpTo?: number;
   /** The first instance that the log archive lacks. */
   readonly archiveFrom?: number;
-  /** No peer could replace a damaged checkpoint, so the older one has to. */
+  /**
+   * Whether to keep the log after the previous checkpoint. If the newest checkpoint is damaged and no peer can replace
+   * it, the node has to recover from the previous one.
+   */
   readonly needsOlder?: boolean;
   /**
-   * The instance of the checkpoint with which this process began, while it has only just started. Nodes that seem to be down
-   * may be about to connect.
+   * The instance of the checkpoint with which this process began. It is set only shortly after the start, when log is
+   * also kept for peers that seem to be down, since they may be about to connect.
    */
   readonly startedAt?: number | undefined;
 }
@@ -93,7 +106,9 @@ export class Cleaner {
   }
 
   /**
-   * Any number from 0 is safe: peers that need deleted instances get a checkpoint. @throws GaiosError INVALID_ARGUMENT
+   * Sets how many instances before the checkpoint are kept. Any number from 0 is safe, since peers that need deleted
+   * instances get a checkpoint.
+   * @throws GaiosError INVALID_ARGUMENT
    */
   setHoldLogCount(holdCount: number): void {
     if (!Number.isSafeInteger(holdCount) || holdCount < 0) {
@@ -131,12 +146,16 @@ export class Cleaner {
 }
 
 /**
- * The archive may lag by this many entries for each member, however low `lagCountMax` is. A backup adds entries and makes a checkpoint. If that
- * checkpoint deleted them, the gap would call for the next backup, without end.
+ * The log is kept for an archive that lags by up to this many entries for each member, however low `lagCountMax` is. A
+ * backup itself adds entries and makes a checkpoint. If that checkpoint led to their deletion before they were
+ * archived, the gap in the archive would trigger another backup, and so on without end.
  */
 const ARCHIVE_COUNT_MIN = 4;
 
-/** The holds on a group's log that follow from the facts. Nobody takes or ends them. */
+/**
+ * Computes the holds on a group's log that follow from its current state, such as those for lagging peers. Unlike other
+ * holds, they are never explicitly taken or released.
+ */
 export const impliedHolds = (
   facts: LogFacts,
   { holdCount, lagCountMax }: Pick<CleanerOptions, 'holdCount' | 'lagCountMax'>,
@@ -147,7 +166,8 @@ export const impliedHolds = (
   const released = past(facts.releasedUpTo);
   const lagFrom = Math.max(next - lagCountMax, facts.lagFrom ?? 1);
   const holds: Hold[] = [];
-  // Peers that still have to learn a lost value get a checkpoint instead.
+  // Adds a hold, but never for the log up to a lost value. Peers that still have to learn that value get a checkpoint
+  // instead.
   const hold = (holder: Hold['holder'], from: number, nodeId?: number): void => {
     const logFrom = Math.max(from, past(facts.lostUpTo));
     if (logFrom < next) holds.push({ holder, logFrom, ...(nodeId !== undefined && { nodeId }) });
@@ -157,7 +177,8 @@ export const impliedHolds = (
   const archiveCountMax = Math.max(lagCountMax, ARCHIVE_COUNT_MIN * (facts.peers.length + 1));
   if (archiveFrom >= Math.max(next - archiveCountMax, facts.lagFrom ?? 1)) hold('archive', archiveFrom);
   if (startedAt !== undefined) hold('start', startedAt + 1);
-  // An earlier process may have been sending one of its checkpoints. What a start holds is bounded, however often it comes.
+  // Shortly after a start, keep log for the other peers too, because the previous process may have been sending them
+  // one of its checkpoints. `startFrom` bounds that log, however often the node restarts.
   const startFrom = Math.min(lagFrom, (older[0] ?? checkpointInstanceId) + 1);
   for (const { nodeId, chosenUpTo, isLive } of facts.peers) {
     if (isLive && chosenUpTo + 1 >= lagFrom) hold('peer', chosenUpTo + 1, nodeId);

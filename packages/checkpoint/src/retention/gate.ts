@@ -1,6 +1,7 @@
 /**
- * The gate for deletions (ARCHITECTURE.md, "Nothing deletes the last copy"). Whoever deletes a group's data asks this pure
- * function first, and brings a proof that the data is not needed. What it refuses stays, or is set aside.
+ * The gate for deletions (ARCHITECTURE.md, "Nothing deletes the last copy"). Any code that deletes a group's data first
+ * calls the pure function `mayDelete`, with a proof that the data is not needed. If `mayDelete` refuses, the data stays
+ * or is set aside.
  */
 
 import { binding, heldFrom, type Cause, type Hold } from './holds.ts';
@@ -10,17 +11,28 @@ export type Data =
   | { readonly kind: 'checkpoint' | 'damaged checkpoint'; readonly id: string; readonly instanceId: number }
   /** The files of a machine that is about to load a checkpoint. */
   | { readonly kind: 'state'; readonly isOutvoted: boolean }
-  /** All that a node has of a group. Shut out: a repair has gone on without it, and may have lost its last writes. */
+  /**
+   * Everything that a node stores of a group. `isShutOut` means that the group was repaired without this replica, and
+   * may have lost the replica's last writes.
+   */
   | { readonly kind: 'replica'; readonly isShutOut?: boolean }
-  /** Of its own history: it is shown to hold nothing that a repair, a restore or a new start of the cluster has lost. */
+  /**
+   * A folder that was set aside. `isOfOwnHistory` means that the folder is known to hold no writes which the cluster
+   * has lost in a repair, a restore or a new start.
+   */
   | { readonly kind: 'set aside'; readonly ageMs: number; readonly isOfOwnHistory: boolean };
 
 export type Proof =
   /** A durable checkpoint of the same group. */
   | { readonly kind: 'successor'; readonly instanceId: number; readonly isChecked: boolean }
-  /** The group was destroyed, or this node was removed from it. Settled: a quorum has stored that. */
+  /**
+   * The group was destroyed, or this node was removed from it. `isSettled` means that a quorum has stored that change.
+   */
   | { readonly kind: 'removal'; readonly isSettled: boolean }
-  /** A purge. `isClusterWhole`: all groups work without the data. `isManual`: an operator has asked, and not the schedule. */
+  /**
+   * The order of a purge. `isClusterWhole` means that all groups work without the data. `isManual` means that an
+   * operator has started the purge, and not the schedule.
+   */
   | {
       readonly kind: 'order';
       readonly olderThanMs: number;
@@ -35,9 +47,11 @@ const proves = (proof: Proof, data: Data): boolean => {
     return false;
   if (proof.kind === 'order')
     return data.kind === 'set aside' && proof.isClusterWhole && data.ageMs >= proof.olderThanMs;
-  // A sound checkpoint needs no checked successor, because the last checked one is held, and so is the log after it.
+  // An undamaged checkpoint may be deleted even if its successor is not checked yet, because holds keep the last
+  // checked checkpoint and the log after it.
   if (data.kind === 'checkpoint') return data.instanceId <= proof.instanceId;
-  // The successor has another state. If the majority shares a fault, the outvoted state is the only right one.
+  // The state of an outvoted replica is never deleted, since the checkpoint that replaces it has a different state. If
+  // the majority shares a fault, the outvoted state is the only correct one.
   if (data.kind === 'state') return !data.isOutvoted;
   if (!proof.isChecked) return false;
   if (data.kind === 'log') return data.below <= proof.instanceId + 1;

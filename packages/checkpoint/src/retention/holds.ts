@@ -1,4 +1,7 @@
-/** The table of holds of one group: who keeps which log or checkpoint from being deleted, and what ends that. */
+/**
+ * The table of holds of one group. A hold keeps a part of the log or a checkpoint from being deleted. The table says
+ * who has each hold, and what ends it.
+ */
 
 import { InvariantViolation } from '@gaios/sm-base';
 import { Alarm, type Time } from '../base/time.ts';
@@ -8,7 +11,10 @@ import { TIMEOUTS } from '../base/timeouts.ts';
 const CAUSES = ['retention', 'purge', 'installation'] as const;
 export type Cause = (typeof CAUSES)[number];
 
-/** Each kind of holder, with the strongest cause that has to wait for it, and with what ends its hold. */
+/**
+ * The kinds of holders. Each has the strongest cause of deletion that must still wait for its hold, and a text for the
+ * status that says when the hold ends.
+ */
 export const HOLDERS = {
   reserve: ['retention', 'newer log takes its place (holdLogCount, holdLogBytes)'],
   start: ['retention', 'cleanSettleMs have passed since the start of this node'],
@@ -30,7 +36,7 @@ export const HOLDERS = {
 
 export interface Hold {
   readonly holder: keyof typeof HOLDERS;
-  /** The node for which it is held. */
+  /** The node for which the log or checkpoint is kept. */
   readonly nodeId?: number;
   /** The first instance of the log that is held. */
   readonly logFrom?: number;
@@ -42,12 +48,15 @@ export interface Hold {
 export const binding = (holds: readonly Hold[], cause: Cause): Hold[] =>
   holds.filter(({ holder }) => CAUSES.indexOf(HOLDERS[holder][0]) >= CAUSES.indexOf(cause));
 
-/** The first instance that any of them holds, or Infinity. */
+/** Returns the first instance of the log that any of these holds keeps, or Infinity if they keep no log. */
 export const heldFrom = (holds: readonly Hold[]): number =>
   Math.min(...holds.map(({ logFrom = Infinity }) => logFrom));
 
 export class Holds {
-  /** Gives the holds that follow from the state of the group, such as those of lagging peers. Nobody takes or ends them. */
+  /**
+   * Returns the holds that follow from the state of the group, such as those for lagging peers. They are computed on
+   * each call, and are never taken or released.
+   */
   implied: () => readonly Hold[] = () => [];
   readonly #rows = new Map<unknown, { hold: Hold; readonly lapse?: Alarm }>();
   readonly #onEnd: (hold: Hold) => void;
@@ -72,8 +81,8 @@ export class Holds {
   }
 
   /**
-   * Takes a hold for another node, which may never end it. It replaces the hold with this key. It lapses after `forMs`, or
-   * as soon as `isOver` is true.
+   * Takes a hold on behalf of another node, and replaces any earlier hold with the same key. The other node may never
+   * release it, so the hold expires after `forMs`, or as soon as `isOver` returns true.
    */
   lease(key: string, hold: Hold, time: Time, forMs: number, isOver?: () => boolean): void {
     const untilMs = time.nowMs() + forMs;
@@ -97,7 +106,7 @@ export class Holds {
     return rows.map(([, { hold }]) => hold);
   }
 
-  /** A node has the log up to this instance, so that need not be held for it. */
+  /** Moves the holds for a node past `chosenUpTo`, since that node already has the log up to there. */
   advance(nodeId: number, chosenUpTo: number): void {
     for (const row of this.#rows.values())
       if (row.hold.nodeId === nodeId && (row.hold.logFrom ?? Infinity) <= chosenUpTo)

@@ -5,7 +5,10 @@ export interface PolicyOptions {
   readonly everyInstances: number;
   readonly everyBytes: number;
   readonly everyMs: number;
-  /** After a checkpoint of this size or more, `everyInstances` or `everyBytes` grows in proportion. Absent: never. */
+  /**
+   * If the last checkpoint is larger than one of these sizes, `everyInstances` or `everyBytes` grows in proportion to
+   * the checkpoint's size. If the size is absent, that limit never grows.
+   */
   readonly instancesGrowFromBytes?: number;
   readonly bytesGrowFromBytes?: number;
   /** The minimum time between two checkpoints. */
@@ -16,7 +19,7 @@ export interface PolicyOptions {
 }
 
 export const POLICY_DEFAULTS: PolicyOptions = {
-  // With this, a restart replays at most some seconds of work.
+  // With this default, a restart replays at most a few seconds of work.
   everyInstances: 100_000,
   everyBytes: 256 * 1024 * 1024,
   everyMs: 0,
@@ -25,7 +28,10 @@ export const POLICY_DEFAULTS: PolicyOptions = {
   retryMaxMs: 600_000,
 };
 
-/** The time for `everyMs` began before this policy did, for example in an earlier process. */
+/**
+ * Moves the time from which `everyMs` is counted back to `sinceMs`. The interval may have begun before this policy was
+ * created, for example in an earlier process.
+ */
 export let backdate: (policy: CheckpointPolicy, sinceMs: number) => void;
 
 export class CheckpointPolicy {
@@ -39,7 +45,7 @@ export class CheckpointPolicy {
   #isOwed = false;
   #notBeforeMs: number;
 
-  /** `instanceId` is that of the last checkpoint, or 0. */
+  /** `instanceId` is the instance of the last checkpoint, or 0 if there is none. */
   constructor(options: Partial<PolicyOptions>, instanceId: number, nowMs: number) {
     this.#options = { ...POLICY_DEFAULTS, ...options };
     this.#instanceId = instanceId;
@@ -61,7 +67,10 @@ export class CheckpointPolicy {
     this.#bytes += bytes;
   }
 
-  /** Sets the size of the last checkpoint, which tells what the next one will cost. */
+  /**
+   * Records the size of the last checkpoint, which predicts the cost of the next one. Large checkpoints are made less
+   * often.
+   */
   sized(bytes: number): void {
     const { instancesGrowFromBytes = Infinity, bytesGrowFromBytes = Infinity } = this.#options;
     this.#instancesFactor = Math.max(1, bytes / instancesGrowFromBytes);
@@ -78,7 +87,7 @@ export class CheckpointPolicy {
     return everyMs > 0 && nowMs - this.#sinceMs >= everyMs;
   }
 
-  /** There is a new checkpoint, made by this node or installed. */
+  /** Records that there is a new checkpoint, which this node has made or installed. */
   made(instanceId: number, nowMs: number): void {
     this.#instanceId = Math.max(this.#instanceId, instanceId);
     this.#bytes = 0;
@@ -89,8 +98,9 @@ export class CheckpointPolicy {
   }
 
   /**
-   * A new checkpoint is due as soon as possible, even in an idle group: the newest one was damaged and removed, and the
-   * log before it may be deleted, or another node needs a later one. `instanceId` is that of the newest checkpoint, or 0.
+   * Makes a checkpoint due as soon as possible, even in an idle group. This is needed if the newest checkpoint was
+   * damaged and removed, since the log before it may already be deleted, or if another node needs a later checkpoint.
+   * `instanceId` is the instance of the newest remaining checkpoint, or 0.
    */
   owe(instanceId: number): void {
     this.#instanceId = instanceId;

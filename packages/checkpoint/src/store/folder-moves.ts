@@ -12,12 +12,15 @@ export const nameOf = (path: string): string => path.slice(parentOf(path).length
 export const goneOf = (folder: string): string => join(parentOf(folder), `${GONE}${nameOf(folder)}`);
 
 export class FolderMoves {
-  /** The paths of the folders that were set aside. Whoever deletes one takes it out. */
+  /** The paths of the folders that were set aside. Code that deletes such a folder removes its path from this set. */
   readonly setAside = new Set<string>();
-  /** Called when a change has failed, and a move is left to repeat. */
+  /** Called when a change has failed and some move is still unfinished, so that it has to be retried. */
   onFailure = (): void => {};
   readonly #files: FileSystem;
-  /** The folders that were taken out of use and still have their names, each with its next path. */
+  /**
+   * The unfinished moves, from the old path to the new path. These folders are out of use, but may still have their old
+   * names.
+   */
   readonly #moves = new Map<string, string>();
   #last: Promise<void> = Promise.resolve();
 
@@ -39,7 +42,7 @@ export class FolderMoves {
     return done;
   }
 
-  /** A folder that is moved to `goneOf(from)` is then removed. */
+  /** Renames a folder after all earlier changes. If the target is `goneOf(from)`, the folder is then deleted. */
   move(from: string, to: string): Promise<void> {
     this.#moves.set(from, to);
     return this.inTurn(() => this.finish(from));
@@ -50,12 +53,15 @@ export class FolderMoves {
     if (!this.#moves.has(from)) this.#moves.set(from, goneOf(from));
   }
 
-  /** Call this within `inTurn`, before clearing up in a group's folder. */
+  /**
+   * Completes the unfinished moves out of a group's folder. Call this within `inTurn`, before deleting anything in that
+   * folder.
+   */
   async finishAllIn(folder: string): Promise<void> {
     for (const from of this.#moves.keys()) if (parentOf(from) === folder) await this.finish(from);
   }
 
-  /** Call this within `inTurn`. */
+  /** Carries out the planned move of this folder, if there is one. Call this within `inTurn`. */
   async finish(from: string): Promise<void> {
     const to = this.#moves.get(from);
     if (to === undefined) return;
@@ -64,7 +70,7 @@ export class FolderMoves {
       this.setAside.add(parentOf(parentOf(to)));
     }
     if ((await this.#files.stat(from)) !== undefined) {
-      // An earlier folder of this name is another copy of the same checkpoint.
+      // Replace any folder that is already at the target, since it is another copy of the same checkpoint.
       await this.#files.remove(to);
       await this.#files.rename(from, to);
     }

@@ -1,4 +1,7 @@
-/** The file and the empty folder by which a node records that its replica of a group differs from others, until that is mended. */
+/**
+ * Reads and writes the records which say that this node's replica of a group differs from other replicas: the file
+ * `forks.json`, and the empty folder `differs-<instance>`. They stay until the difference is resolved.
+ */
 
 import { parseJson, type FileSystem } from '@gaios/sm-base';
 import { makeDurableFolder, readFile, writeFile } from '../base/file-io.ts';
@@ -7,13 +10,16 @@ import { DIFFERS, join } from '../base/names.ts';
 export const FORK_NOTE = 'forks.json';
 const BYTES_MAX = 1024 * 1024;
 
-/** Further fields are the node's own. */
+/** The contents of `forks.json`. The engine stores further fields in it, which this package does not interpret. */
 export interface ForkNote {
-  /** A majority differs, so the checkpoints beside the note must not go into a backup. */
+  /**
+   * Whether a majority of the replicas differs from this one. If so, the group's checkpoints on this node must not go
+   * into a backup.
+   */
   readonly isSuspect: boolean;
 }
 
-/** `folder`: that of the group, in which the note exists. One that is damaged counts as suspect. */
+/** Reads the note in a group's folder. The note must exist. If it cannot be parsed, the replica counts as suspect. */
 export const readForkNote = async (files: FileSystem, folder: string): Promise<ForkNote> => {
   const bytes = await readFile(files, join(folder, FORK_NOTE), BYTES_MAX);
   try {
@@ -24,7 +30,7 @@ export const readForkNote = async (files: FileSystem, folder: string): Promise<F
   }
 };
 
-/** Undefined removes it. Resolves when the change is durable. */
+/** Writes the note, or removes it if `note` is undefined. Resolves when the change is durable. */
 export const writeForkNote = async (
   files: FileSystem,
   folder: string,
@@ -41,7 +47,10 @@ export const writeForkNote = async (
   await files.syncFolder(folder);
 };
 
-/** Replaces the empty folder whose name has the instance up to which the state differs. 0: no such folder. */
+/**
+ * Records the instance up to which this replica's state differs, by replacing the empty folder `differs-<before>` with
+ * `differs-<instanceId>`. The value 0 stands for no folder.
+ */
 export const writeDiffersAt = async (
   files: FileSystem,
   folder: string,

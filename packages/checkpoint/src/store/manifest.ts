@@ -12,14 +12,14 @@ import { checkPath, checkpointId, foldersWithin, FRAMEWORK_PATH, FRAMEWORK_SM_ID
 
 export interface ManifestMachine {
   readonly smId: number;
-  /** The last instance that the state machine's files contain. Not below the checkpoint's own. */
+  /** The last instance that the state machine's files contain. It is never below the instance of the checkpoint. */
   readonly instanceId: number;
 }
 
 export interface ManifestFile {
   /** 0 for the framework's state. */
   readonly smId: number;
-  /** Relative to the state machine's folder (base/names.ts). */
+  /** The file's path, relative to the state machine's folder (base/names.ts). */
   readonly path: string;
   readonly size: number;
   /** 64 lower-case hex characters. */
@@ -38,7 +38,10 @@ export interface Manifest {
   readonly configuration: Uint8Array;
   /** Sorted by id. */
   readonly machines: readonly ManifestMachine[];
-  /** In the order of transfer: sorted by state machine, the framework's first. */
+  /**
+   * The files in the order in which they are transferred. They are sorted by state machine, and the framework's file is
+   * first.
+   */
   readonly files: readonly ManifestFile[];
   /** The size of all files together. */
   readonly bytesTotal: number;

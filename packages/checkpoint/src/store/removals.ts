@@ -1,6 +1,6 @@
 /**
- * Deletes partial checkpoints that nobody needs any more, and repeats the store's removals that have failed. Each may be
- * as large as the state, and a quiet group does nothing that would lead to another attempt.
+ * Deletes partly received checkpoints that nobody needs any more, and retries the store's failed removals on a timer.
+ * Each leftover folder may be as large as the whole state, and in an idle group nothing else would trigger a retry.
  */
 
 import { Alarm, type Time } from '../base/time.ts';
@@ -12,7 +12,7 @@ export class CheckpointRemovals {
   readonly #mayContinue: (groupIdx: number) => boolean;
   readonly #again: Alarm;
 
-  /** `mayContinue`: whether a transfer may continue the checkpoint that the group has received in part. */
+  /** `mayContinue` returns whether a transfer may still resume the checkpoint that the group has partly received. */
   constructor(store: CheckpointStore, time: Time, mayContinue: (groupIdx: number) => boolean) {
     this.#store = internalsOf(store);
     this.#mayContinue = mayContinue;
@@ -22,14 +22,17 @@ export class CheckpointRemovals {
     });
   }
 
-  /** Deletes the checkpoint that an earlier process has received in part. Returns false if a transfer may continue it. */
+  /**
+   * Deletes the checkpoint that an earlier process has partly received. If a transfer may still resume it, deletes
+   * nothing and returns false.
+   */
   removePartial(groupIdx: number): boolean {
     if (this.#mayContinue(groupIdx)) return false;
     if (this.#store.partialAt(groupIdx) !== undefined) this.#store.removePartial(groupIdx).catch(() => {});
     return true;
   }
 
-  /** The next start removes what is left. */
+  /** Stops retrying. The next start of the node removes what is left. */
   stop(): void {
     this.#store.onFailedRemoval(() => {});
     this.#again.cancel();

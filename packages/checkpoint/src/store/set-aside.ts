@@ -10,7 +10,10 @@ import type { StoredCheckpoint } from './stored.ts';
 interface SetAsideParts {
   readonly store: CheckpointStore;
   readonly hasLog: (groupIdx: number) => boolean;
-  /** Whether the log of the checkpoint's group says that it is of another cluster or incarnation. */
+  /**
+   * Whether the group's log shows that this checkpoint belongs to another cluster, or to another incarnation of the
+   * group.
+   */
   readonly isForeign: (manifest: Manifest) => boolean;
   /** Whether a folder is still there. The operator may have deleted it. */
   readonly exists: (path: string) => boolean;
@@ -22,12 +25,16 @@ const FOREIGN = 'it belongs to another cluster or incarnation of the group, and 
 export class SetAsideCheckpoints {
   readonly #parts: SetAsideParts;
   readonly #internals: ReturnType<typeof internalsOf>;
-  /** Each group has a gid of its own. That of the first names the folder for all of a lost log, as an import takes one folder. */
+  /**
+   * The gid in the name of the folder into which all checkpoints of a lost log are moved. Each group has its own gid,
+   * but the first group's gid is used for all of them, because an import reads a single folder.
+   */
   readonly #lostGid: number;
 
   /**
-   * Holds the checkpoints of the groups without a log, until it is known to which cluster they belong. If group 0 has a
-   * checkpoint of another cluster, an earlier process has ended while it set a lost log's checkpoints aside.
+   * Puts a hold on the checkpoints of the groups that have no log, until it is known to which cluster they belong. If
+   * group 0 has a checkpoint of another cluster, an earlier process has ended while it was setting aside the
+   * checkpoints of a lost log. The remaining foreign checkpoints are then held, too.
    */
   constructor(parts: SetAsideParts) {
     const { store, hasLog, isForeign } = parts;
@@ -42,7 +49,8 @@ export class SetAsideCheckpoints {
       .filter(({ groupIdx, manifest }) => !hasLog(groupIdx) || (wasInterrupted && isForeign(manifest)));
     for (const checkpoint of lost) pinFor(store, checkpoint, { holder: 'lost log' });
     this.#lostGid = lost[0]?.manifest.gid ?? 0;
-    // A damaged checkpoint cannot tell its cluster, so no checkpoint of the next log is sure to replace it.
+    // Set aside the damaged checkpoints of groups without a log. Their cluster cannot be determined, so a checkpoint of
+    // the new log may not replace their data.
     for (const groupIdx of groupIdxs)
       for (const folder of store.damaged(groupIdx)) void this.#move({ groupIdx, folder }, this.#lostGid);
   }
@@ -51,16 +59,21 @@ export class SetAsideCheckpoints {
     return [...this.#internals.setAside].filter(this.#parts.exists);
   }
 
-  /** Sets aside the checkpoints of other clusters and incarnations, once the group's log tells which these are. */
+  /**
+   * Sets aside the group's checkpoints that belong to other clusters or incarnations. Call this once the group's log
+   * can tell which checkpoints are its own.
+   */
   async claim(groupIdx: number, isOwn: (manifest: Manifest) => boolean): Promise<void> {
     const { store, onSetAside } = this.#parts;
     const foreign = store.list(groupIdx).filter(({ manifest }) => !isOwn(manifest));
-    // If the lost log was that of another cluster, none of its groups will claim a checkpoint. Some do not even run here.
+    // If group 0 shows that the lost log belonged to another cluster, also set aside the unclaimed checkpoints of all
+    // other groups. None of these groups will claim them, and some do not even run on this node.
     const isOtherCluster = groupIdx === 0 && foreign.some((each) => this.#isUnclaimed(each));
     const others = isOtherCluster
       ? store.groups().flatMap((each) => (each === 0 ? [] : store.list(each)))
       : [];
-    // Those of group 0 go last, since they tell the next start that the rest has to follow, and where.
+    // Move the checkpoints of group 0 last. After a crash, they tell the next start that the move is unfinished, and
+    // which folder it goes to.
     const moved = [...others.filter((each) => this.#isUnclaimed(each)), ...foreign].map((each) => {
       onSetAside(each, FOREIGN);
       return this.#move(each, this.#isUnclaimed(each) ? this.#lostGid : each.manifest.gid);
@@ -69,7 +82,10 @@ export class SetAsideCheckpoints {
     await Promise.all(moved);
   }
 
-  /** Call before a group is deleted. Its end proves nothing about checkpoints that no log on this node has claimed. */
+  /**
+   * Sets aside the group's checkpoints that no log on this node has claimed as its own. Call this before the group is
+   * deleted. They may belong to another cluster, so the end of the group does not prove that they are unneeded.
+   */
   keepUnclaimed(groupIdx: number): void {
     for (const each of this.#parts.store.list(groupIdx))
       if (this.#isUnclaimed(each)) void this.#move(each, this.#lostGid);
@@ -80,8 +96,8 @@ export class SetAsideCheckpoints {
   }
 
   /**
-   * Sets aside the checkpoints of an outvoted replica. A replica that is outvoted again and again would fill its disk, so
-   * this does nothing while the last ones are still there.
+   * Sets aside the checkpoints of a replica whose state differs from the majority's. It does nothing while checkpoints
+   * from an earlier such case are still there, because a replica that is outvoted again and again would fill its disk.
    */
   keepOutvoted(checkpoints: readonly StoredCheckpoint[]): void {
     const { folders } = this;
@@ -103,7 +119,10 @@ export class SetAsideCheckpoints {
     return taken.some(({ holder, checkpoint }) => holder === 'lost log' && checkpoint === id);
   }
 
-  /** A failure is ignored, since the store repeats the move before it clears up in the group's folder. */
+  /**
+   * Moves a checkpoint into the folder `set-aside-gid-<suffix>`. A failure is ignored, since the store retries the move
+   * before it deletes anything in the group's folder.
+   */
   #move(
     { groupIdx, folder }: Pick<StoredCheckpoint, 'groupIdx' | 'folder'>,
     suffix: number | string,

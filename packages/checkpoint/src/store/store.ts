@@ -45,7 +45,7 @@ import { UnlistedCheckpoints } from './unlisted.ts';
 export interface StorePorts {
   readonly files: FileSystem;
   readonly codec: ManifestCodec;
-  /** A folder did not match its manifest and is set aside. */
+  /** Called when a checkpoint's folder does not match its manifest, and is therefore set aside. */
   readonly onDamaged?: (groupIdx: number, id: string, error: unknown) => void;
 }
 
@@ -66,17 +66,20 @@ export interface Pin {
 }
 
 interface Group {
-  /** Oldest first. */
+  /** The group's complete checkpoints, oldest first. */
   checkpoints: StoredCheckpoint[];
-  /** The folders of those that are damaged. */
+  /** The folders of the group's damaged checkpoints. */
   readonly damaged: Set<string>;
   /** The instance at which this replica was found to differ from the others, or 0. */
   differsAt: number;
   forkNote?: ForkNote | undefined;
   readonly holds: Holds;
-  /** The instance of the checkpoint that an earlier process has received in part. 0: the part is of no use. */
+  /**
+   * The instance of the checkpoint that an earlier process has partly received. It is 0 if the partial folder exists
+   * but is unusable.
+   */
   partialAt?: number | undefined;
-  /** The last removal of the side folder of a transfer. Never rejects. */
+  /** The latest removal of the group's `.receiving` folder. The promise never rejects. */
   clearing?: Promise<void>;
 }
 
@@ -90,21 +93,27 @@ type Make = (store: CheckpointStore) => Promise<StoredCheckpoint>;
 
 const KEEP_DEFAULT = 2;
 
-/** What only Gaios itself may do with a store. */
+/** The operations on a store that only Gaios itself uses. They are not part of the public API. */
 interface StoreInternals {
-  /** The group's table of holds. With `id`, the table for that checkpoint, which may have outlived its group. */
+  /**
+   * Returns the group's table of holds. With `id`, it returns the table that holds this checkpoint, which may have
+   * outlived its group.
+   */
   readonly holds: (groupIdx: number, id?: string) => Holds;
   /** The holds that were taken in all groups. */
   readonly taken: () => (Hold & { readonly groupIdx: number })[];
-  /** Where a pinned checkpoint is now. */
+  /** Returns the current folder of a pinned checkpoint, which is moved if its group is removed. */
   readonly folderOf: (checkpoint: StoredCheckpoint) => Promise<string>;
-  /** Has `make` write a checkpoint into this folder, and pins it. The folder is removed with the last hold, or on failure. */
+  /**
+   * Calls `make` to write a temporary checkpoint into this folder, and pins the checkpoint. The folder is removed when
+   * the last hold ends, or if `make` fails.
+   */
   readonly makeTemporary: (folder: TemporaryFolder, make: Make) => Promise<Pin>;
   /** The group's checkpoints, including the temporary ones. */
   readonly all: (groupIdx: number) => StoredCheckpoint[];
   /** Removes the checkpoints that exist only for backups, even if they are held. */
   readonly removeUnlisted: () => Promise<void>;
-  /** Includes the groups that have only damaged checkpoints. */
+  /** Returns the indexes of all groups that the store knows, including groups that have only damaged checkpoints. */
   readonly groups: () => number[];
   /** Moves a sound or damaged checkpoint from this folder to `set-aside-gid-<suffix>`. */
   readonly moveAside: (groupIdx: number, folder: string, suffix: string) => Promise<void>;
@@ -113,9 +122,12 @@ interface StoreInternals {
   readonly removePartial: (groupIdx: number) => Promise<void>;
   /** Repeats the removals and moves of the group's checkpoints that have failed. */
   readonly finishMoves: (groupIdx: number) => Promise<void>;
-  /** Sets whom to call when `finishMoves` or `removePartial` has to be repeated. */
+  /**
+   * Sets the listener that is called when a removal has failed, so that `finishMoves` or `removePartial` has to be
+   * retried.
+   */
   readonly onFailedRemoval: (listener: () => void) => void;
-  /** The paths of the folders that were set aside. Whoever deletes one takes it out. */
+  /** The paths of the folders that were set aside. Code that deletes such a folder removes its path from this set. */
   readonly setAside: Set<string>;
 }
 
@@ -127,14 +139,14 @@ export class CheckpointStore {
   readonly codec: ManifestCodec;
   readonly #ports: StorePorts;
   readonly #root: string;
-  /** How many checkpoints of each group stay. */
+  /** How many checkpoints are kept for each group. */
   readonly keep: number;
   readonly #groups = new Map<number, Group>();
   readonly #moves: FolderMoves;
   readonly #unlisted: UnlistedCheckpoints;
   /**
-   * Makes adoptions run one after another: the checkpoint that was made and the one that was received may have the same
-   * id.
+   * The latest call of `adopt`. Each call waits for the previous one, because a checkpoint that this node has made and
+   * one that it has received may have the same id.
    */
   #adopting: Promise<unknown> = Promise.resolve();
 
@@ -177,7 +189,8 @@ export class CheckpointStore {
   static async open(ports: StorePorts, options: StoreOptions): Promise<CheckpointStore> {
     const store = new CheckpointStore(ports, options);
     await makeDurableFolder(ports.files, options.root);
-    // The folder may exist from a process that ended before the name was durable.
+    // Sync the parent even if the folder already existed. An earlier process may have ended before the folder's name
+    // was durable.
     await ports.files.syncFolder(parentOf(options.root));
     for (const name of await ports.files.list(options.root)) {
       if (/^\d{1,5}$/.test(name)) await store.#scan(Number(name));
@@ -209,7 +222,7 @@ export class CheckpointStore {
       .map(([groupIdx]) => groupIdx);
   }
 
-  /** Holds a checkpoint. @throws GaiosError CHECKPOINT_NOT_FOUND */
+  /** Keeps a checkpoint from being removed until the pin is released. @throws GaiosError CHECKPOINT_NOT_FOUND */
   pin(groupIdx: number, id: string): Pin {
     const checkpoint = this.get(groupIdx, id) ?? this.#unlisted.find(groupIdx, id)?.[0];
     if (checkpoint === undefined) {
@@ -219,8 +232,9 @@ export class CheckpointStore {
   }
 
   /**
-   * Reads all files, or those of the given state machines, and compares them with their hashes. Rejects with
-   * CHECKPOINT_DAMAGED (`facts: { smId, path }`), CHECKPOINT_NOT_A_FILE, STORAGE_IO. `kept` gets the bytes that were read.
+   * Reads all files, or those of the given state machines, and compares them with their hashes. If `kept` is given, the
+   * bytes that were read are appended to it. Rejects with CHECKPOINT_DAMAGED (`facts: { smId, path }`),
+   * CHECKPOINT_NOT_A_FILE, STORAGE_IO.
    */
   async verify(checkpoint: StoredCheckpoint, smIds?: readonly number[], kept?: Uint8Array[]): Promise<void> {
     const onPiece = (piece: Uint8Array): void => {
@@ -260,12 +274,12 @@ export class CheckpointStore {
     return this.#move(groupIdx, checkpoint.folder, this.#damagedFolder(groupIdx, id));
   }
 
-  /** The folders of the checkpoints that are set aside. */
+  /** Returns the folders of the group's damaged checkpoints, which `setAside` has taken out of use. */
   damaged(groupIdx: number): string[] {
     return [...(this.#groups.get(groupIdx)?.damaged ?? [])];
   }
 
-  /** Removes the damaged checkpoints that this sound one makes needless. */
+  /** Removes the damaged checkpoints that are not newer than `sound`, since this intact checkpoint replaces them. */
   async removeDamaged(sound: StoredCheckpoint): Promise<void> {
     const { groupIdx } = sound;
     if (isTemporary(this, sound)) return;
@@ -286,7 +300,7 @@ export class CheckpointStore {
     return join(this.groupFolder(groupIdx), `${DAMAGED}${id}`);
   }
 
-  /** How much of it was verified or loaded so far, over all passes. */
+  /** Returns how many bytes of the checkpoint were read so far, summed over all verifications and loads. */
   bytesRead(checkpoint: StoredCheckpoint): number {
     return this.#bytesRead.get(checkpoint) ?? 0;
   }
@@ -325,9 +339,10 @@ export class CheckpointStore {
   }
 
   /**
-   * Makes a side folder, whose contents are durable, a checkpoint of this node. If there is already one with this id,
-   * and so with the same content, the side folder is removed. The checkpoint may be older than those that are kept; in
-   * this case it stays until the returned pin is released.
+   * Turns a finished folder, which was just written or received, into a checkpoint of this node. The contents of `side`
+   * must be durable. If a checkpoint with this id exists, it has the same content, and `side` is removed instead. The
+   * new checkpoint may be older than all those that the store keeps. In that case it stays until the returned pin is
+   * released.
    */
   adopt(groupIdx: number, side: string, identified: IdentifiedManifest): Promise<Pin> {
     const adopted = this.#adopting.then(() => this.#adopt(groupIdx, side, identified));
@@ -346,12 +361,13 @@ export class CheckpointStore {
       return pin;
     }
     const folder = join(this.groupFolder(groupIdx), id);
-    // A checkpoint with this id may be being removed, or its removal may have failed.
+    // First finish any removal of a checkpoint with the same id, which may be under way or may have failed.
     await this.#moves.inTurn(() => this.#moves.finish(folder));
     try {
       await this.files.rename(side, folder);
       await this.files.syncFolder(this.groupFolder(groupIdx));
-      // The group's folder may exist from an attempt that ended before its name was durable.
+      // Sync the root too, since an earlier attempt may have created the group's folder and ended before its name was
+      // durable.
       await this.files.syncFolder(this.#root);
     } catch (error) {
       // Remove the folder: it is in no list, so its space would not be freed before the next start.
@@ -365,7 +381,10 @@ export class CheckpointStore {
     return pin;
   }
 
-  /** Holds a checkpoint for a backup that is yet to read it. Unlike a pin, that does not delay `removeBefore`. */
+  /**
+   * Holds a checkpoint for a backup that has yet to read it, and returns the function that ends the hold. Unlike a pin,
+   * this hold does not delay `removeBefore`.
+   */
   reserve(groupIdx: number, id: string): () => void {
     const { holds } = this.#group(groupIdx);
     holds.end(({ holder, nodeId }) => holder === 'backup' && nodeId === undefined);
@@ -380,8 +399,9 @@ export class CheckpointStore {
   }
 
   /**
-   * Removes the other checkpoints up to the instance of this one, also temporary ones, the one that was being received, those of
-   * destroyed groups, and what a failed removal has left. Resolves with false if a pinned checkpoint has to stay.
+   * Removes all other checkpoints of the group up to the instance of this one, including temporary checkpoints. It also
+   * removes a partly received checkpoint, the checkpoints of destroyed groups, and whatever a failed removal has left.
+   * Resolves with false if a pinned checkpoint has to stay.
    */
   async removeBefore(checkpoint: StoredCheckpoint): Promise<boolean> {
     const { groupIdx, id, manifest } = checkpoint;
@@ -389,10 +409,12 @@ export class CheckpointStore {
     const older = checkpoints.filter(
       (each) => each.id !== id && each.manifest.instanceId <= manifest.instanceId,
     );
-    // The given checkpoint may be gone: in favour of later ones, or because it was damaged.
+    // Refuse to remove all checkpoints. The given checkpoint may itself be gone, because later ones replaced it, or it
+    // was damaged.
     if (older.length === checkpoints.length)
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
-    // This comes first, since a transfer may begin while the rest is being removed.
+    // Remove the partly received checkpoint first, since a new transfer may begin while the other checkpoints are being
+    // removed.
     const clearing = this.#removePartial(groupIdx);
     const [, areGone] = await Promise.all([clearing, this.#replace(older, checkpoint, 'purge')]);
     await this.removeDamaged(checkpoint);
@@ -418,12 +440,12 @@ export class CheckpointStore {
     return clearing;
   }
 
-  /** Resolves when no removal touches the folder into which a checkpoint is received any more. */
+  /** Resolves when any removal of the group's `.receiving` folder has ended, so that a transfer can use that folder. */
   async cleared(groupIdx: number): Promise<void> {
     await this.#groups.get(groupIdx)?.clearing;
   }
 
-  /** Removes a checkpoint, even if it is held. It does not ask the gate. */
+  /** Removes a checkpoint, even if it is held. It does not ask `mayDelete` for permission. */
   remove(groupIdx: number, id: string): Promise<void> {
     const folder = this.get(groupIdx, id)?.folder;
     return folder === undefined ? this.#moves.settled : this.#move(groupIdx, folder, goneOf(folder));
@@ -437,7 +459,10 @@ export class CheckpointStore {
     return this.#groups.get(groupIdx)?.differsAt ?? 0;
   }
 
-  /** Resolves when the change is durable. */
+  /**
+   * Stores the instance at which this replica differs from the others, or 0 to reset it. Resolves when the change is
+   * durable.
+   */
   setDiffersAt(groupIdx: number, instanceId: number): Promise<void> {
     const before = this.differsAt(groupIdx);
     if (before === instanceId) return this.#moves.settled;
@@ -452,7 +477,7 @@ export class CheckpointStore {
     return this.#groups.get(groupIdx)?.forkNote;
   }
 
-  /** Resolves when the change is durable. */
+  /** Stores the note on how this replica differs from others, or removes it. Resolves when the change is durable. */
   setForkNote(groupIdx: number, note: ForkNote | undefined): Promise<void> {
     if (JSON.stringify(note) === JSON.stringify(this.forkNote(groupIdx))) return this.#moves.settled;
     this.#group(groupIdx).forkNote = note;
@@ -460,8 +485,9 @@ export class CheckpointStore {
   }
 
   /**
-   * Removes all checkpoints and side folders of a group that no longer exists, also one that is just being adopted. A
-   * checkpoint that a backup holds is moved out of the group's folder, and is removed when that hold ends.
+   * Removes all checkpoints and unfinished folders of a group that no longer exists, including a checkpoint that
+   * `adopt` is just adding. A checkpoint that a backup holds is moved out of the group's folder, and is removed when
+   * that hold ends.
    */
   async removeGroup(groupIdx: number): Promise<void> {
     this.#keepOrphans(groupIdx);
@@ -470,7 +496,8 @@ export class CheckpointStore {
     this.#groups.delete(groupIdx);
     await this.#moves.inTurn(async () => {
       const folder = this.groupFolder(groupIdx);
-      // A crash may leave any part of a folder that is being removed, so the checkpoints lose their names first.
+      // Rename the checkpoints before deleting the group's folder. Otherwise a crash could leave a half-deleted
+      // checkpoint under a valid name.
       for (const id of (await this.files.list(folder)).filter(isCheckpointId))
         this.#moves.planRemoval(join(folder, id));
       await this.#finishMoves(groupIdx);
@@ -502,12 +529,15 @@ export class CheckpointStore {
     }
   }
 
-  /** The temporary checkpoints of the group that has this index now. */
+  /** Returns the temporary checkpoints of the group's current incarnation. */
   #temporary(groupIdx: number): StoredCheckpoint[] {
     return this.#unlisted.heldIn(this.#groups.get(groupIdx)?.holds);
   }
 
-  /** A temporary checkpoint is never set aside, so it goes when the replica's state turns out to differ, or is replaced. */
+  /**
+   * Deletes the group's temporary checkpoints. It is called when the replica's state turns out to differ from the
+   * others, or is replaced, because temporary checkpoints are never set aside.
+   */
   #dropTemporary(groupIdx: number): void {
     const temporary = this.#temporary(groupIdx);
     this.#unlisted.remove((each) => temporary.includes(each)).catch(() => {});
@@ -516,7 +546,8 @@ export class CheckpointStore {
   #group(groupIdx: number): Group {
     let group = this.#groups.get(groupIdx);
     if (group === undefined) {
-      // Errors are ignored here. The next removal tries again.
+      // Whenever a hold on a checkpoint ends, remove the checkpoints that are no longer needed. Errors are ignored,
+      // since the next removal tries again.
       const holds = new Holds(({ checkpoint }) => {
         if (checkpoint === undefined) return;
         this.retain(groupIdx).catch(() => {});
@@ -534,7 +565,10 @@ export class CheckpointStore {
     group.checkpoints = [...group.checkpoints, stored].toSorted(order);
   }
 
-  /** Removes those of `old` that the gate lets go: from the list at once, and then from the disk. Resolves with false if one stays. */
+  /**
+   * Removes the checkpoints in `old` that `mayDelete` permits, from the list at once, and then from the disk. Resolves
+   * with false if any of them has to stay.
+   */
   async #replace(old: readonly StoredCheckpoint[], by: StoredCheckpoint, cause: Cause): Promise<boolean> {
     const free = this.#deletable(old, by, cause);
     if (free.length >= this.list(by.groupIdx).length)
@@ -571,7 +605,7 @@ export class CheckpointStore {
       else if (name === FORK_NOTE) this.#group(groupIdx).forkNote = await readForkNote(this.files, folder);
       else if (name === MAKING || name.startsWith(GONE)) await this.files.remove(join(folder, name));
       else if (name === RECEIVING) await this.#notePartial(groupIdx, join(folder, name));
-      // Other names are not ours.
+      // Ignore any other name, since Gaios has not created it.
     }
   }
 
@@ -584,7 +618,10 @@ export class CheckpointStore {
     if (isCheckpointId(id)) this.#group(groupIdx).damaged.add(this.#damagedFolder(groupIdx, id));
   }
 
-  /** A crash in `setDiffersAt` may leave both folders. */
+  /**
+   * Notes a `differs-<instance>` folder. A crash in `setDiffersAt` may leave two of them, so the higher instance
+   * counts.
+   */
   #noteDiffers(groupIdx: number, instanceId: number): void {
     const group = this.#group(groupIdx);
     if (Number.isSafeInteger(instanceId)) group.differsAt = Math.max(group.differsAt, instanceId);
@@ -610,7 +647,7 @@ export class CheckpointStore {
     }
   }
 
-  /** The quick part of `verify`: each file is there, and has its size. */
+  /** Checks that each file exists and has the right size. This is the quick part of `verify`. */
   async checkSizes(checkpoint: StoredCheckpoint): Promise<void> {
     for (const file of checkpoint.manifest.files) await checkSize(this.files, checkpoint, file);
   }
@@ -620,7 +657,7 @@ export class CheckpointStore {
 export const isTemporary = (store: CheckpointStore, { groupIdx, folder }: StoredCheckpoint): boolean =>
   parentOf(folder) !== store.groupFolder(groupIdx);
 
-/** Holds a checkpoint for this holder. */
+/** Pins a checkpoint, and records `by` as the holder. */
 export const pinFor = (store: CheckpointStore, checkpoint: StoredCheckpoint, by: Hold): Pin => ({
   checkpoint,
   release: internalsOf(store)

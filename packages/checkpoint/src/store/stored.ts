@@ -25,7 +25,10 @@ export const readManifest = async (
   return unsealManifest(codec, await readFile(files, join(folder, MANIFEST_NAME), MANIFEST_BYTES_MAX));
 };
 
-/** Rejects with CHECKPOINT_DAMAGED, CHECKPOINT_NOT_A_FILE, STORAGE_IO. */
+/**
+ * Checks that a file of a checkpoint exists and has the size in the manifest. Rejects with CHECKPOINT_DAMAGED,
+ * CHECKPOINT_NOT_A_FILE, STORAGE_IO.
+ */
 export const checkSize = async (
   files: FileSystem,
   { id, folder }: StoredCheckpoint,
@@ -37,7 +40,10 @@ export const checkSize = async (
   throw new GaiosError('CHECKPOINT_DAMAGED', `${path} has ${found} bytes instead of ${size}`, { facts });
 };
 
-/** Reads the file to its end, and closes it. Rejects with CHECKPOINT_DAMAGED, STORAGE_IO. */
+/**
+ * Reads a file to its end, closes it, and compares its hash with the manifest. Rejects with CHECKPOINT_DAMAGED,
+ * STORAGE_IO.
+ */
 export const checkHash = async (
   opening: Promise<OpenFile>,
   { id }: StoredCheckpoint,

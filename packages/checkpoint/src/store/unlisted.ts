@@ -1,7 +1,8 @@
 /**
- * The checkpoints that stay only until a backup has read them, each with the holds of its group. An orphan has outlived its
- * group. A temporary checkpoint lies on another volume, because it did not fit into the store. Both can be pinned, but are in
- * no list, so nothing is deleted in their favour, and no peer gets them.
+ * Manages the checkpoints that are kept only until a backup has read them. There are two kinds. An orphan is a
+ * checkpoint whose group has been removed. A temporary checkpoint lies on another volume, because it did not fit into
+ * the store. Both kinds can be pinned, through the table of holds of their group. But `store.list` does not return
+ * them, so they replace no log or checkpoint, and are never sent to a peer.
  */
 
 import type { FileSystem } from '@gaios/sm-base';
@@ -12,9 +13,9 @@ import type { StoredCheckpoint } from './stored.ts';
 
 interface Unlisted {
   readonly holds: Holds;
-  /** Where its files are now. */
+  /** The folder that currently has the checkpoint's files. */
   readonly folder: string;
-  /** The folder that is removed with it. */
+  /** The folder to delete when the checkpoint is removed. */
   readonly root: string;
 }
 
@@ -35,7 +36,10 @@ export class UnlistedCheckpoints {
     return [...this.all].find(([each]) => each.groupIdx === groupIdx && each.id === id);
   }
 
-  /** The checkpoints of the incarnation of a group that has this table of holds. */
+  /**
+   * Returns the unlisted checkpoints that use this table of holds, which means that they belong to the same incarnation
+   * of a group.
+   */
   heldIn(ofGroup: Holds | undefined): StoredCheckpoint[] {
     return [...this.all].flatMap(([checkpoint, { holds }]) => (holds === ofGroup ? checkpoint : []));
   }
@@ -47,7 +51,7 @@ export class UnlistedCheckpoints {
     this.#moves.inTurn(() => this.#files.rename(checkpoint.folder, to)).catch(() => {});
   }
 
-  /** Where the files of any checkpoint are now. */
+  /** Returns the folder that currently has a checkpoint's files, whether the checkpoint is listed or not. */
   async folderOf(checkpoint: StoredCheckpoint): Promise<string> {
     const unlisted = this.all.get(checkpoint);
     if (unlisted === undefined) return checkpoint.folder;
@@ -55,7 +59,7 @@ export class UnlistedCheckpoints {
     return unlisted.folder;
   }
 
-  /** Takes those that are due out of use at once, and then removes them. */
+  /** Takes the checkpoints for which `isDue` is true out of use at once, and then deletes their folders. */
   remove(isDue: (checkpoint: StoredCheckpoint, holds: Holds) => boolean): Promise<void> {
     for (const [checkpoint, { holds, root }] of this.all) {
       if (!isDue(checkpoint, holds)) continue;
@@ -75,7 +79,9 @@ export class UnlistedCheckpoints {
     return this.#removeUnwanted();
   }
 
-  /** A folder whose removal fails stays in the set, so the next call tries again. */
+  /**
+   * Deletes the folders in `#unwanted`. A folder whose removal fails stays in the set, so the next call tries again.
+   */
   async #removeUnwanted(): Promise<void> {
     for (const folder of this.#unwanted) {
       await this.#moves.inTurn(async () => {

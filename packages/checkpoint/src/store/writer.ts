@@ -1,6 +1,6 @@
 /**
- * Writes a checkpoint into a side folder and adds it to the store when it is complete and durable. After a failure,
- * only the side folder is left, which `abort` or the next start removes.
+ * Writes a checkpoint into the side folder `.making`, and adds it to the store when it is complete and durable. After a
+ * failure, only the side folder is left, which `abort` or the next start removes.
  */
 
 import { createHash } from 'node:crypto';
@@ -35,12 +35,18 @@ export interface WriterOptions {
    * Limits the rate: called after each write with its size; the next write waits for the promise. Default: no limit.
    */
   readonly pace?: (bytes: number) => Promise<void>;
-  /** A file is synced after this many bytes, so that syncs of the log do not wait for a gigabyte. Default 16 MiB. */
+  /**
+   * A file is synced each time this many bytes were written, so that a sync of the log never waits behind a gigabyte of
+   * unsynced data. Default 16 MiB.
+   */
   readonly syncEveryBytes?: number;
 }
 
 export interface InternalWriterOptions extends WriterOptions {
-  /** The checkpoint gets its name only when this has resolved, and fails if this rejects. */
+  /**
+   * `finish` waits for this promise before it adds the checkpoint to the store. If the promise rejects, the checkpoint
+   * fails.
+   */
   readonly ready?: Promise<void>;
 }
 
@@ -75,7 +81,10 @@ export class CheckpointWriter {
     this.#options = options;
   }
 
-  /** A group can have one writer at a time. Rejects with STORAGE_IO, STORAGE_FULL. */
+  /**
+   * Creates a writer with an empty side folder. A group can have one writer at a time. Rejects with STORAGE_IO,
+   * STORAGE_FULL.
+   */
   static async begin(
     store: CheckpointStore,
     groupIdx: number,
@@ -144,9 +153,10 @@ export class CheckpointWriter {
   }
 
   /**
-   * Adds a file that never changes by a hard link. Resolves with false if the file system cannot link it. If an earlier
-   * checkpoint has that very file, its hash is kept. A name and a size would not prove that, since the stores of two
-   * replicas use the same names. Rejects with CHECKPOINT_DAMAGED (`facts.smId`) if the file has changed after all.
+   * Adds an immutable file by making a hard link to it. Resolves with false if the file system cannot link it. If an
+   * earlier checkpoint links to the very same file, its recorded hash is reused. An equal name and size would not prove
+   * that the files are the same, since the stores of two replicas use the same names. Rejects with CHECKPOINT_DAMAGED
+   * (`facts.smId`) if the file has changed after all.
    */
   async linkFile(smId: number, path: string, source: string): Promise<boolean> {
     const { files } = this.#store;
@@ -156,7 +166,8 @@ export class CheckpointWriter {
     for (const each of (await (this.#recorded ??= this.#readRecorded())).get(`${smId}/${path}`) ?? [])
       if (known === undefined && (await files.isSameFile?.(each.path, target)) === true) known = each;
     const { size, sha256 } = await withFile(files.open(target, 'read'), async (file) => {
-      // The store may not have synced it, and its new name counts as a change of the file.
+      // Sync the file, because the machine's store may not have done so, and because the new link changes the file's
+      // metadata.
       await file.sync();
       return known?.isSuspect === false && (await file.size()) === known.file.size
         ? known.file
@@ -170,7 +181,10 @@ export class CheckpointWriter {
     return true;
   }
 
-  /** The files of the earlier checkpoints, by machine and path. Those of damaged checkpoints come first. */
+  /**
+   * Returns the files of the earlier checkpoints, by machine and path. In each list, the files of damaged checkpoints
+   * come first.
+   */
   async #readRecorded(): Promise<ReadonlyMap<string, readonly Recorded[]>> {
     const store = this.#store;
     const recorded = new Map<string, Recorded[]>();
@@ -222,7 +236,8 @@ export class CheckpointWriter {
   async abort(): Promise<void> {
     if (this.#finished) return;
     this.#aborted = true;
-    // The next writer uses the same folder, so no earlier removal may outlast this call.
+    // Run the removals one after another, so that none is still running when this call resolves. The next writer uses
+    // the same folder.
     const remove = (): Promise<void> => this.#store.files.remove(this.#side);
     this.#removing = this.#removing?.then(remove, remove) ?? remove();
     await this.#removing;
@@ -263,7 +278,8 @@ export class CheckpointWriter {
     let size = 0;
     let unsynced = 0;
     const write = async (bytes: Uint8Array): Promise<void> => {
-      // A small checkpoint needs little room, since it lets a nearly full disk delete its log.
+      // Skip the check of free space for a small checkpoint, and let the required space grow with its size. Such a
+      // checkpoint lets a node with a nearly full disk delete its log.
       const total = this.#bytesWritten + bytes.length;
       if (total > UNCHECKED_BYTES)
         await checkRoom(
@@ -288,7 +304,8 @@ export class CheckpointWriter {
       if (this.#aborted) throw new GaiosError('ABORTED');
       await write(piece);
     }
-    // The log is deleted behind this checkpoint before anybody reads it again.
+    // Check the file's size now, because the log that this checkpoint covers is deleted before anybody reads the file
+    // again.
     const stored = await file.size();
     if (stored !== size) {
       const facts = { size, stored };

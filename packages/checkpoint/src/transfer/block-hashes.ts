@@ -1,6 +1,6 @@
 /**
- * Finds the blocks of a file that an older version of it already has at the same position, so that they need not be
- * sent. Blocks are compared by their hashes, which are exchanged in pages.
+ * Finds the blocks of a file that the receiver already has at the same position in an older version of the file, called
+ * the base. These blocks need not be sent. Blocks are compared by their hashes, which are exchanged in pages.
  */
 
 import { createHash } from 'node:crypto';
@@ -40,11 +40,16 @@ export const hashPage = async (file: OpenFile, size: number, block: number): Pro
 export interface Difference {
   /** One bit per block, lowest first; 1 means that the base has the block. Empty if the base has none of them. */
   readonly kept: Uint8Array;
-  /** The other blocks, concatenated. A view of `bytes` if the base has none of them. */
+  /**
+   * The blocks that the base lacks, concatenated. If it lacks all of them, this is a view of the input and not a copy.
+   */
   readonly data: Uint8Array;
 }
 
-/** `base` has the hashes of the base's blocks at the same position. It may have fewer blocks. */
+/**
+ * Finds the blocks of `bytes` that the receiver lacks. `base` has the hashes of the receiver's blocks at the same
+ * position, and may cover fewer blocks.
+ */
 export const differenceOf = (bytes: Uint8Array, base: Uint8Array): Difference => {
   const own = base.length === 0 ? base : hashBlocks(bytes);
   const blocks = Math.ceil(bytes.length / BLOCK_BYTES);

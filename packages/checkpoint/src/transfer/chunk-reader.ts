@@ -1,6 +1,7 @@
 /**
  * Produces the chunks of a checkpoint in order, starting from a given position. For each chunk, it reads a part of a
- * file, leaves out the blocks that the receiver's base already has, and compresses the rest if that saves enough.
+ * file, leaves out the blocks that the receiver already has in an older checkpoint (the base), and compresses the rest
+ * if that saves enough.
  */
 
 import type { OpenFile } from '@gaios/sm-base';
@@ -20,7 +21,10 @@ export type ChunkBody = Pick<
   'fileIdx' | 'offset' | 'length' | 'kept' | 'encoding' | 'data'
 >;
 
-/** `free` allows the body's buffer to be reused. Call it when the body is no longer needed. */
+/**
+ * A part of a file that is ready to be sent. Call `free` when the body is no longer needed, so that its buffer can be
+ * reused.
+ */
 export interface Chunk {
   readonly body: ChunkBody;
   readonly free: () => void;
@@ -167,7 +171,7 @@ export class Chunks {
     this.#skipWhole();
   }
 
-  /** Advances to the next file that is not complete at the receiver. */
+  /** Skips the files of which nothing is left to send, including empty files. */
   #skipWhole(): void {
     for (let file = this.#current; file !== undefined && this.#offset >= file.size; file = this.#current) {
       this.#fileIdx++;

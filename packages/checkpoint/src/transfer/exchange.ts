@@ -40,13 +40,13 @@ export class CheckpointExchange {
     (this.#handlers[message.kind] as (from: number, message: CheckpointMessage) => void)(from, message);
   }
 
-  /** There is a new connection to a peer. */
+  /** Call when there is a new connection to a peer, so that messages lost with the old connection are sent again. */
   reconnected(peer: number): void {
     this.provider.reconnected(peer);
     this.fetcher.reconnected(peer);
   }
 
-  /** When the promise resolves, nothing is sent, received or written any more. */
+  /** Stops all transfers of the group. When the promise resolves, nothing is sent, received or written any more. */
   async stop(): Promise<void> {
     this.provider.stop();
     await this.fetcher.stop();

@@ -24,12 +24,18 @@ export interface FetcherPorts extends ReceiverPorts {
   readonly random: Random;
   /** The group's gid, or 0 while an empty node does not know it yet. */
   gid(): number;
-  /** All other nodes that may have a checkpoint, connected or not. Offers are awaited for `offersMs`. */
+  /**
+   * Returns all other nodes that may have a checkpoint, connected or not. The fetcher waits up to `offersMs` for their
+   * offers.
+   */
   peers(): readonly number[];
   /** Whether the link to a peer loses many packets. If absent, no link does. */
   isLossy?(peer: number): boolean;
   chosenUpTo(): number;
-  /** Whether this node still cannot learn the missing log from its peers. If absent, this is assumed. */
+  /**
+   * Whether this node still needs a checkpoint, because it cannot get the missing log from its peers. If the method is
+   * absent, the answer is yes.
+   */
   isNeeded?(): boolean;
   /** Whether this node no longer depends on the log that the sender keeps for it. */
   isCaughtUp(): boolean;
@@ -38,7 +44,10 @@ export interface FetcherPorts extends ReceiverPorts {
 }
 
 export interface AdmissionPort {
-  /** Whether the node has a place for this transfer. If not, the fetcher goes idle until the next `need`. */
+  /**
+   * Whether the node has a free slot to receive this checkpoint. If not, the fetcher goes idle until the next call of
+   * `need`.
+   */
   admits?(offer: Offer): boolean;
 }
 
@@ -49,13 +58,13 @@ export class Fetcher {
   readonly #options: TransferOptions;
   readonly #alarm: Alarm;
   readonly #offers = new Map<number, Offer>();
-  /** When each peer was first asked without answering. */
+  /** For each peer that owes an answer, the time of the first request that it has not answered. */
   readonly #unanswered = new Map<number, number>();
   readonly #failures = new Map<number, number>();
   #state: FetcherState = 'idle';
   #round = 0;
   #askedMs = -Infinity;
-  /** The pause after the last attempt. It doubles with each one. */
+  /** The pause before the peers are asked again. It doubles with each attempt. */
   #restMs = 0;
   #attempts = 0;
   #receiver: Receiver | undefined;
@@ -63,7 +72,10 @@ export class Fetcher {
   #looked = false;
   #isLooking = false;
   #useBase = true;
-  /** Received, but not installed yet. Pinned, because this node may make newer checkpoints in the meantime. */
+  /**
+   * The checkpoint that is received but not installed yet. It is pinned, because newer checkpoints of this node could
+   * otherwise displace it.
+   */
   #ready: Pin | undefined;
   #source: { readonly from: number; readonly transfer: number; readonly id: string } | undefined;
   #stopped = false;
@@ -78,12 +90,15 @@ export class Fetcher {
     return this.#state;
   }
 
-  /** Whether it is reading what an earlier process has received, and will ask right afterwards. */
+  /**
+   * Whether the fetcher is examining a checkpoint that an earlier process has partly received. It asks its peers right
+   * afterwards.
+   */
   get isLooking(): boolean {
     return this.#isLooking;
   }
 
-  /** The group needs a checkpoint. Further calls have no effect until it is installed. */
+  /** Starts to fetch a checkpoint for the group. Further calls have no effect until the checkpoint is installed. */
   need(): void {
     if (this.#stopped || (this.#state !== 'idle' && this.#state !== 'catching-up')) return;
     this.#attempts = 0;
@@ -126,7 +141,10 @@ export class Fetcher {
     else if (this.#state === 'catching-up' && this.#source?.from === peer) this.#report();
   }
 
-  /** The answer of `isCaughtUp` has changed to yes, so the next report need not be waited for. */
+  /**
+   * Call when `isCaughtUp` has become true. The fetcher then reports to the sender at once, instead of waiting for its
+   * timer.
+   */
   caughtUp(): void {
     if (this.#stopped || this.#state !== 'catching-up') return;
     this.#alarm.cancel();
@@ -184,10 +202,13 @@ export class Fetcher {
     return { peers, transfer, askedMs: nowMs - this.#askedMs, restMs: this.#restMs, ...wanted };
   }
 
-  /** First looks at what an earlier process has received in part. */
+  /**
+   * Asks all peers for offers. Before the first round, it opens any checkpoint that an earlier process has partly
+   * received, so that the transfer can be resumed.
+   */
   async #ask(): Promise<void> {
     const { groupIdx, store, time } = this.#ports;
-    // A peer may have had the log after all.
+    // Check whether a checkpoint is still needed, since a peer may have had the missing log after all.
     const isNeeded = this.#ports.isNeeded?.() !== false;
     this.#alarm.cancel();
     [this.#state, this.#isLooking] = ['waiting', true];
@@ -219,7 +240,7 @@ export class Fetcher {
     this.#ports.send(peer, { kind: 'AskForCheckpoint', groupIdx, gid, round: this.#round, chosenUpTo });
   }
 
-  /** `takes`: how often this offer has been taken, including this time. */
+  /** Starts to receive an offered checkpoint. `takes` counts the attempts with this offer, including this one. */
   #receive(offer: Offer, takes: number): void {
     const { groupIdx, random, store } = this.#ports;
     const { from, id } = offer;
@@ -247,8 +268,8 @@ export class Fetcher {
   }
 
   /**
-   * The checkpoint is already on this disk. It is verified first, because the log that it replaces will be deleted, and
-   * received again if it is damaged.
+   * Uses the offered checkpoint without a transfer, because it is already on this disk. It is verified first, because
+   * the log that it replaces will be deleted. If it is damaged, it is received again.
    */
   async #takeOwn(offer: Offer, transfer: number, own: Pin): Promise<void> {
     try {
@@ -269,11 +290,11 @@ export class Fetcher {
     }
   }
 
-  /** Removes a partly received checkpoint, which may be large, and which no later transfer may ever continue. */
+  /** Removes a partly received checkpoint. It may be large, and there may never be another transfer that resumes it. */
   async #removePartial(): Promise<void> {
     const { store, groupIdx } = this.#ports;
     await this.#folder?.close();
-    // A transfer that has failed at its beginning leaves files, but no `#folder`.
+    // Remove the files even if `#folder` is undefined, since a transfer that has failed at its beginning leaves some.
     await internalsOf(store)
       .removePartial(groupIdx)
       .catch(() => {});
@@ -292,7 +313,10 @@ export class Fetcher {
     else this.#turnFrom(offer.from, next === 'blame' ? 1 : 0);
   }
 
-  /** Chooses again after a failure. The offers of the other peers still count if they are recent. */
+  /**
+   * Drops the offer of a peer whose transfer has failed, and chooses again. The offers of the other peers still count
+   * if they are recent.
+   */
   #turnFrom(peer: number, failures = 0): void {
     this.#failures.set(peer, (this.#failures.get(peer) ?? 0) + failures);
     if (this.#ports.time.nowMs() - this.#askedMs >= this.#options.offersMs) this.#offers.clear();
@@ -339,15 +363,16 @@ export class Fetcher {
     this.#letGo();
     if (this.#stopped) return;
     this.#failures.clear();
-    // Set this first: the event `installed` frees the slot for receiving, so that another group can take it.
+    // Set the state before the event `installed`, whose listener gives the free transfer slot to another group.
     this.#state = 'catching-up';
     this.#ports.event({ kind: 'installed', groupIdx, from, id });
     this.#report();
   }
 
   /**
-   * Makes the sender keep its log from the checkpoint on, however long the installation takes. It need not keep what
-   * this node has learned in the meantime: a state machine may never finish loading.
+   * Asks the sender to keep its log from the checkpoint on, and repeats that for as long as the installation takes. The
+   * request leaves out the log that this node has learned in the meantime. A state machine may never finish loading,
+   * and the sender must not keep that log forever.
    */
   #renewHold(): void {
     if (this.#ready === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * The hashes of the receiver's base, as far as a sender needs them next. Their pages are requested ahead, also across
- * files, so that a checkpoint of many files does not cost a round trip for each.
+ * Keeps the block hashes of the receiver's older checkpoint (the base) that a sender needs next. The hashes come in
+ * pages. The sender requests pages ahead, also across files, so that a checkpoint of many files does not cost a round
+ * trip for each file.
  */
 
 import { NO_BYTES } from '@gaios/sm-base';
@@ -16,22 +17,25 @@ export interface PageName {
 
 interface Page {
   readonly name: PageName;
-  /** How much of the file it covers. */
+  /** How many bytes of the file the page covers. */
   readonly bytes: number;
-  /** Undefined until the receiver has answered. */
+  /** The page's hashes. Undefined until the receiver has answered. */
   hashes: Uint8Array | undefined;
 }
 
 const PAGE_BYTES = HASH_PAGE_BLOCKS * BLOCK_BYTES;
 
-/** The receiver opens a file for each requested page, and reads all that the page covers. */
+/**
+ * These two constants limit how many pages are requested ahead, because the receiver opens a file for each page, and
+ * reads all the bytes that the page covers.
+ */
 const AHEAD_PAGES = 64;
 const AHEAD_BYTES = 2 * PAGE_BYTES;
 
 /** The first block of the page that covers this offset. */
 const pageBlock = (offset: number): number => Math.floor(offset / PAGE_BYTES) * HASH_PAGE_BLOCKS;
 
-/** Where the page ends that covers this offset. No chunk reaches beyond it. */
+/** Returns the offset at which the page that covers `offset` ends. No chunk reaches beyond the end of a page. */
 export const pageEnd = (offset: number): number => pageBlock(offset) * BLOCK_BYTES + PAGE_BYTES;
 
 export class HashPages {
@@ -39,7 +43,7 @@ export class HashPages {
   /** The requested pages, in the order in which they are needed. */
   readonly #pages: Page[] = [];
   #bytes = 0;
-  /** The pages from here on have not been requested. */
+  /** The position from which no page has been requested yet. */
   #next: Position;
 
   /** `files` is empty if the receiver has no base. */
@@ -52,7 +56,7 @@ export class HashPages {
     return this.#pages.flatMap(({ name, hashes }) => (hashes === undefined ? [name] : []));
   }
 
-  /** Forgets the pages before this position, and returns those that are to be requested in their place. */
+  /** Forgets the pages before this position, and returns the further pages that the sender should request now. */
   advance({ fileIdx, offset }: Position): PageName[] {
     const isPast = ({ name }: Page): boolean =>
       name.fileIdx < fileIdx || (name.fileIdx === fileIdx && name.block < pageBlock(offset));
@@ -68,7 +72,10 @@ export class HashPages {
     return names;
   }
 
-  /** Takes an answer of the receiver. Returns false if it is not needed. */
+  /**
+   * Stores the hashes that the receiver has sent for a page. Returns false if the page is not awaited, or was already
+   * answered.
+   */
   take(name: PageName, hashes: Uint8Array): boolean {
     const page = this.#page(name);
     if (page === undefined || page.hashes !== undefined) return false;

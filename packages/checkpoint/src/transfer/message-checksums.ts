@@ -8,7 +8,10 @@ type BlockHashes = CheckpointMessageOf<'BlockHashes'>;
 
 const FLAGS = { begin: 1, ing: 2, end: 3 } as const;
 
-/** zlib's `crc32` restarts at the initial value if it gets an empty buffer without memory. */
+/**
+ * Continues a CRC over more bytes. Empty arrays are skipped, because zlib's `crc32` restarts at the initial value if it
+ * gets an empty buffer without memory.
+ */
 const continued = (crc: number, bytes: Uint8Array): number =>
   bytes.length === 0 ? crc : zlib.crc32(bytes, crc);
 

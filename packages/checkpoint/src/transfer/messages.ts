@@ -43,7 +43,7 @@ export interface CheckpointMessageMap {
   AskForCheckpoint: {
     readonly groupIdx: number;
     readonly gid: number;
-    /** Returned with the offer, so that late offers are recognized. */
+    /** The number of this round of requests. The offer repeats it, so that late offers are recognized. */
     readonly round: number;
     /** The receiver's last chosen instance. Only a later checkpoint helps. */
     readonly chosenUpTo: number;
@@ -86,7 +86,8 @@ export interface CheckpointMessageMap {
     /** The length of the file's part that this message covers. */
     readonly length: number;
     /**
-     * One bit per block, lowest first; 1 if the block is as in the receiver's base and not in `data`. Empty if none is.
+     * One bit for each block, lowest bit first. A 1 means that the receiver's older checkpoint has the block, so `data`
+     * leaves it out. The array is empty if no block is left out.
      */
     readonly kept: Uint8Array;
     readonly encoding: 'plain' | 'deflate';
@@ -98,7 +99,7 @@ export interface CheckpointMessageMap {
     readonly groupIdx: number;
     readonly transfer: number;
     readonly verdict: 'ok' | 'fail';
-    /** All messages below this seq are written. */
+    /** The receiver has written all messages whose `seq` is below this number. */
     readonly next: number;
     readonly reason: FailReason;
   };

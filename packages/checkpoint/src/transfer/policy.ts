@@ -1,6 +1,7 @@
 /**
- * The policy for transfers, as pure functions: what a node that needs a checkpoint does next, and which transfers get a
- * place. policy.test.ts explores it: while some peer that is up has a checkpoint that helps, the node gets it.
+ * The policy for transfers, as pure functions. They decide what a node that needs a checkpoint does next, and which
+ * transfers get one of the limited slots. policy.test.ts checks that the node always gets a checkpoint, as long as some
+ * live peer has a useful one.
  */
 
 import type { TransferOptions } from '../base/options.ts';
@@ -48,18 +49,24 @@ export interface Peer {
   readonly isUp: boolean;
   readonly isLossy: boolean;
   readonly offer: Offer | undefined;
-  /** The time since the first question that it has not answered. Undefined: it owes no answer. */
+  /** The time since the first request that this peer has not answered. Undefined if it has answered all requests. */
   readonly unansweredMs: number | undefined;
-  /** How many transfers from it have failed or were abandoned since the last installation. */
+  /** How many transfers from this peer have failed or were abandoned since a checkpoint was last installed. */
   readonly failures: number;
 }
 
 export interface Situation extends Wanted {
   readonly peers: readonly Peer[];
-  /** The time since the last question, and the pause that is to follow a question. */
+  /**
+   * `askedMs` is the time since the peers were last asked for offers. `restMs` is how long to wait before asking them
+   * again.
+   */
   readonly askedMs: number;
   readonly restMs: number;
-  /** The transfer under way: for how long its sender has been silent, and how long it took to get this far. */
+  /**
+   * The transfer under way, if any. `silentMs` is how long its sender has been silent, and `spentMs` how long it took
+   * to get this far.
+   */
   readonly transfer:
     { readonly from: number; readonly silentMs: number; readonly spentMs: number } | undefined;
 }
@@ -69,7 +76,10 @@ export type Step =
   | { readonly kind: 'take'; readonly offer: Offer }
   | { readonly kind: 'wait'; readonly forMs: number; readonly isForOffers: boolean };
 
-/** Failures count first, so that every peer gets its turn. A lossy link counts as half a failure. */
+/**
+ * Ranks a peer as a sender, where lower is better. Failures weigh most, so that every peer gets its turn. A lossy link
+ * counts as half a failure.
+ */
 const demerits = ({ failures, isLossy }: Peer): number => failures + Number(isLossy) / 2;
 
 const bestPeer = (now: Situation): Peer | undefined => {
@@ -80,20 +90,25 @@ const bestPeer = (now: Situation): Peer | undefined => {
   return able.find(({ offer }) => offer === best);
 };
 
-/** What a node that needs a checkpoint does now. Ask again after `forMs`, and whenever the situation has changed. */
+/**
+ * Decides the next step of a node that needs a checkpoint. Call it again after a wait's `forMs`, and whenever the
+ * situation has changed.
+ */
 export const nextStep = (now: Situation, { offersMs, resendMs }: TransferOptions): Step => {
   const { peers, transfer, askedMs, restMs } = now;
   const best = bestPeer(now);
   if (transfer !== undefined) {
     const sender = peers.find(({ nodeId }) => nodeId === transfer.from);
-    // A sender that is down may come back. It is awaited for as long as starting again with another one would take.
+    // A sender that is down may come back. Wait for it as long as it would take to get this far again with another
+    // sender.
     const isLost = sender?.isUp === false && transfer.silentMs >= Math.max(resendMs, transfer.spentMs);
     const isOutdone = sender?.isLossy === true && best?.isLossy === false && best.failures <= sender.failures;
     return isLost || isOutdone ? { kind: 'abandon' } : { kind: 'wait', forMs: offersMs, isForOffers: false };
   }
   const silent = peers.flatMap(({ unansweredMs }) => unansweredMs ?? []);
   if (best?.offer !== undefined) {
-    // A peer that does not answer delays the choice once, and not after each question.
+    // Count the wait for a silent peer from its first unanswered request, so that it delays the choice only once, and
+    // not in every round.
     const forMs = offersMs - Math.min(...silent);
     const isGood = demerits(best) === 0 && 2 * silent.length < peers.length;
     return forMs <= 0 || isGood
@@ -108,23 +123,27 @@ export const nextStep = (now: Situation, { offersMs, resendMs }: TransferOptions
 export interface Failure {
   readonly offer: Offer;
   readonly reason: FailReason | 'silence';
-  /** How often the offer has been taken. */
+  /** How many transfers were attempted with this offer. */
   readonly takes: number;
   /** The transfer took unchanged blocks from a checkpoint of this node. */
   readonly usedBase: boolean;
 }
 
-/** What follows a failed transfer: the same offer is taken again, or `nextStep` chooses, with or without blame for the sender. */
+/**
+ * Decides what follows a failed transfer. `retake` tries the same offer again. `choose` lets `nextStep` choose anew.
+ * `blame` does that too, and also counts the failure against the sender.
+ */
 export const afterFailure = (
   { offer, reason, takes, usedBase }: Failure,
   wanted: Wanted,
   { takesMax }: TransferOptions,
 ): { readonly next: 'retake' | 'choose' | 'blame'; readonly distrustsBase: boolean } => {
   const distrustsBase = reason === 'hash' && usedBase;
-  // After a restart, the sender may offer a newer checkpoint, and still have the one that can be continued.
+  // Retry an interrupted transfer with the same offer. A restarted sender would offer a newer checkpoint, but may still
+  // have the one that can be resumed.
   const isInterrupted = (reason === 'silence' || reason === 'unknown-transfer') && takes < takesMax;
   if ((distrustsBase || isInterrupted) && helps(offer, wanted)) return { next: 'retake', distrustsBase };
-  // Errors of the own disk are not the sender's fault.
+  // Do not blame the sender for errors of the receiver's own disk.
   return { next: reason === 'full' || reason === 'io' ? 'choose' : 'blame', distrustsBase };
 };
 
@@ -136,15 +155,21 @@ interface Sized {
 
 export interface Sending extends Sized {
   readonly isGone: boolean;
-  /** For how long the receiver has owed an answer without getting further. */
+  /** For how long the sender has been waiting for an answer, without any progress of the receiver. */
   readonly stalledMs: number;
 }
 
-/** Large and small checkpoints have `countMax` places each, so that a small one never waits for a large one. */
+/**
+ * Whether a slot is free for another transfer. Large and small checkpoints have `countMax` slots each, so that a small
+ * checkpoint never waits for a large one.
+ */
 export const hasPlace = (wanted: Sized, underWay: readonly Sized[], countMax: number): boolean =>
   underWay.filter((each) => each.isLarge === wanted.isLarge).length < countMax;
 
-/** The transfer that gives up its place to this one. It makes no progress, and a quorum may depend on the node that asks. */
+/**
+ * Returns a stalled transfer of the same size class, which must give up its slot to the wanted transfer. The stalled
+ * transfer makes no progress anyway, and a quorum may depend on the node that is asking.
+ */
 export const displaced = <T extends Sending>(
   wanted: Sized,
   underWay: readonly T[],

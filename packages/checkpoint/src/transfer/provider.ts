@@ -19,7 +19,7 @@ import type { StoredCheckpoint } from '../store/stored.ts';
 /** The number of transfers in progress. Shared by all groups of a node. */
 export interface SharedLoad {
   transfers: number;
-  /** The senders of those transfers. The providers keep this set. */
+  /** The senders of all transfers in progress. Each `Provider` adds and removes its own. */
   senders?: Set<{ readonly isGone: boolean; stop(): void }>;
 }
 
@@ -29,15 +29,21 @@ export interface ProviderPorts extends SenderPorts {
   gid(): number;
   minChosen(): number;
   isLeader(): boolean;
-  /** Whether this node may send its checkpoints to others. If absent, it may. */
+  /**
+   * Whether this replica is trusted, so that it may send its checkpoints to other nodes. If the method is absent, the
+   * answer is yes.
+   */
   isSound?(): boolean;
-  /** Whether this checkpoint was found sound, so that it may be sent. If absent, all were. */
+  /**
+   * Whether this checkpoint has passed its check, so that it may be sent. If the method is absent, every checkpoint may
+   * be sent.
+   */
   isChecked?(checkpoint: StoredCheckpoint): boolean;
-  /** Begins to check a checkpoint that a receiver wants. The receiver asks again. */
+  /** Begins to check a checkpoint that a receiver needs. The receiver will ask again later, and then gets the offer. */
   check?(checkpoint: StoredCheckpoint): void;
-  /** The checkpoint was damaged and is set aside. The group needs a new one. */
+  /** Called when a checkpoint was found damaged and set aside, so that the group needs a new one. */
   lost(checkpoint: StoredCheckpoint): void;
-  /** A receiver needs a checkpoint above this instance, and this node has none. */
+  /** Called when a receiver needs a checkpoint above this instance, and this node has none. */
   wanted?(above: number): void;
 }
 
@@ -96,7 +102,7 @@ export class Provider {
   take(from: number, message: CheckpointMessageOf<'TakeCheckpoint'>): void {
     if (this.#stopped || !this.#isOurs(message.gid)) return;
     const before = this.#senders.get(from);
-    // A duplicate.
+    // Ignore a repeated request for the transfer that is already running.
     if (before?.transfer === message.transfer) return;
     const { groupIdx, store } = this.#ports;
     const checkpoint = store.get(groupIdx, message.id);
@@ -123,7 +129,8 @@ export class Provider {
   installed(from: number, { gid, chosenUpTo, caughtUp }: CheckpointMessageOf<'InstalledCheckpoint'>): void {
     if (this.#stopped || !this.#isOurs(gid)) return;
     if (caughtUp) this.#holds.release(`receiver ${from}`);
-    // The transfer may have been sent by an earlier process. The log that is still here is kept.
+    // Keep the log for the receiver even if this process does not know the transfer. An earlier process may have sent
+    // the checkpoint.
     else this.#holdLog(from, chosenUpTo + 1);
   }
 
@@ -131,7 +138,9 @@ export class Provider {
     this.#senders.get(peer)?.reconnected();
   }
 
-  /** Ends all transfers, because the checkpoints are useless to the receivers. */
+  /**
+   * Ends all transfers, and tells the receivers. Call this when this node's checkpoints have become useless to them.
+   */
   withdraw(): void {
     for (const [peer, sender] of this.#senders) {
       sender.stop();
@@ -139,7 +148,7 @@ export class Provider {
     }
   }
 
-  /** The peer is no longer a member: ends its transfer, and keeps no log for it. */
+  /** Ends the transfer to a peer that is no longer a member, and stops keeping log for it. */
   forget(peer: number): void {
     this.#senders.get(peer)?.stop();
     this.#holds.end((hold) => isOfReceiver(hold) && hold.nodeId === peer);
@@ -167,7 +176,10 @@ export class Provider {
     return gid === 0 || gid === this.#ports.gid();
   }
 
-  /** Frees a place for the transfer if it can. */
+  /**
+   * Returns why a transfer must be refused, or undefined if it may begin. If all slots are taken, it stops a stalled
+   * transfer to free one.
+   */
   #whyNot(position: Position, checkpoint: StoredCheckpoint): FailReason | undefined {
     const { manifest } = checkpoint;
     if (!this.#isSound || !this.#isChecked(checkpoint)) return 'gone';
@@ -205,7 +217,10 @@ export class Provider {
     sender.start();
   }
 
-  /** The hold outlasts the receiver's process, since its next process continues the transfer. */
+  /**
+   * Keeps the log from `logFrom` on for a receiver. The hold lasts for `holdMs` beyond the transfer, since a receiver
+   * that restarts continues where it stopped.
+   */
   #holdLog(nodeId: number, logFrom: number): void {
     const forMs = this.#senders.has(nodeId) ? Infinity : this.#options.holdMs;
     this.#holds.lease(`receiver ${nodeId}`, { holder: 'receiver', nodeId, logFrom }, this.#ports.time, forMs);
@@ -215,7 +230,10 @@ export class Provider {
     this.#ports.send(to, { kind: 'RefuseCheckpoint', groupIdx: this.#ports.groupIdx, transfer, reason });
   }
 
-  /** A file did not match its hash, here or at the receiver. Sets the checkpoint aside if it is damaged here. */
+  /**
+   * Verifies a checkpoint after one of its files has failed a hash check, here or at the receiver. If this node's copy
+   * is damaged, it is set aside.
+   */
   async #suspect(checkpoint: StoredCheckpoint): Promise<void> {
     const damage = await this.#ports.store.removeIfDamaged(checkpoint).catch(() => undefined);
     if (damage !== undefined) this.#ports.lost(checkpoint);

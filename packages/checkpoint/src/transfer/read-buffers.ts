@@ -1,7 +1,7 @@
 /**
- * A pool of buffers into which a sender reads files. A buffer is reused once all its parts are acknowledged. New
- * buffers for everything that is sent would be garbage outside of V8's heap, for which V8 collects the whole heap every
- * 64 MiB.
+ * A pool of buffers into which a sender reads files. A buffer is reused once all chunks in it are acknowledged.
+ * Allocating a new buffer for each read would create garbage outside V8's heap, and V8 collects the whole heap after
+ * every 64 MiB of such garbage.
  */
 
 export interface ReadBuffer {

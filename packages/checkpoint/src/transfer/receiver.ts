@@ -57,10 +57,16 @@ export interface ReceiverTask {
 
 export type ReceiverEnd =
   | { readonly received: Pin }
-  /** `folder` can be continued by another attempt. `error` is what went wrong on this side. */
+  /**
+   * The transfer has failed. `folder` has what was received, which another attempt can resume. `error` is what went
+   * wrong on this node.
+   */
   | { readonly reason: FailReason | 'silence'; readonly folder?: ReceivingFolder; readonly error?: unknown };
 
-/** Waiting chunks are written before they are acknowledged together, but at most this share of the window. */
+/**
+ * While more chunks wait to be written, the acknowledgement is delayed, so that it covers several chunks. It is sent at
+ * the latest when this share of the window is unacknowledged.
+ */
 const ACKNOWLEDGE_SHARE = 1 / 4;
 
 const REASONS: Partial<Record<ErrorCode, FailReason>> = {
@@ -79,7 +85,7 @@ const reasonOf = (error: unknown): FailReason =>
 const badChunk = (why: string, { seq, fileIdx, offset, length }: SendFile): GaiosError =>
   new GaiosError('CHECKPOINT_BAD_CHUNK', `a chunk ${why}`, { facts: { seq, fileIdx, offset, length } });
 
-/** For how long the sender has been silent, and how long it took to get this far. */
+/** Returns for how long a receiver's sender has been silent, and how long the transfer took to get this far. */
 export let timesOf: (receiver: Receiver) => { readonly silentMs: number; readonly spentMs: number };
 
 export class Receiver {
@@ -88,7 +94,10 @@ export class Receiver {
   readonly #task: ReceiverTask;
   readonly #onEnd: (end: ReceiverEnd) => void;
   readonly #silence: Alarm;
-  /** When the transfer began. What earlier attempts have received counts as if it had come at the usual rate. */
+  /**
+   * When the transfer began. For a resumed transfer, this is moved back by the time that the bytes of earlier attempts
+   * would take at the configured rate.
+   */
   readonly #beganMs: number;
   #heardMs = 0;
   #folder: ReceivingFolder | undefined;
@@ -153,7 +162,7 @@ export class Receiver {
     this.#ask();
   }
 
-  /** Asks the sender to begin. It ignores a duplicate. */
+  /** Asks the sender to begin the transfer. The request can be repeated, since the sender ignores duplicates. */
   #ask(): void {
     const { groupIdx, gid, from, transfer, id, base } = this.#task;
     const { fileIdx, offset } = this.#folder?.position ?? { fileIdx: 0, offset: 0 };
@@ -178,7 +187,10 @@ export class Receiver {
     else void this.#end({ reason: message.reason });
   }
 
-  /** There is a new connection to the sender, which may be waiting for a message that was lost with the old one. */
+  /**
+   * Repeats the last request or acknowledgement on a new connection to the sender, which may be waiting for a message
+   * that was lost with the old connection.
+   */
   reconnected(): void {
     if (this.#ended) return;
     if (this.#expected === 0) this.start();
@@ -202,7 +214,8 @@ export class Receiver {
     const silentMs = this.#silentMs;
     if (silentMs >= silenceMs) return void this.#end({ reason: 'silence' });
     this.#silence.in(Math.min(resendMs, Math.ceil(silenceMs - silentMs)));
-    // The request, or its refusal, may be lost. Once the sender has begun, it repeats its own messages.
+    // Repeat the request until the first message arrives, since the request or its refusal may be lost. Once the sender
+    // has begun, it repeats its own messages.
     if (this.#expected === 0) this.#ask();
   }
 
@@ -234,7 +247,7 @@ export class Receiver {
   }
 
   async #work(): Promise<void> {
-    // Runs after the caller has set `#working`.
+    // Yield once, so that the caller has set `#working` before the loop below can reset it.
     await Promise.resolve();
     try {
       for (let next = this.#queue.shift(); next !== undefined && !this.#ended; next = this.#queue.shift()) {
@@ -260,7 +273,10 @@ export class Receiver {
     if (this.#isAckDue) this.#acknowledge();
   }
 
-  /** An acknowledgement costs both sides about as much as half a chunk, so several chunks share one. */
+  /**
+   * Whether to acknowledge now. An acknowledgement costs both sides about as much as half a chunk, so several chunks
+   * share one.
+   */
   get #isAckDue(): boolean {
     const { windowBytes, windowChunks } = this.#options;
     const { bytes, chunks } = this.#unacked;
@@ -356,7 +372,7 @@ export class Receiver {
     this.#folder = undefined;
     this.#written = message.seq + 1;
     this.#acknowledge();
-    // `#end` waits for `#working`, of which this call is a part.
+    // Reset `#working` first. `#end` waits for that promise, and this call is a part of it, so the two would deadlock.
     this.#working = undefined;
     await this.#end({ received });
   }
@@ -430,8 +446,8 @@ export class Receiver {
   }
 
   /**
-   * The transfer cannot continue because of invalid data or an error of this disk. Removes everything that was
-   * received, even if the transfer had already ended when the error was found.
+   * Fails the transfer because of invalid data, or an error of this node's disk. Removes everything that was received,
+   * even if the transfer had already ended when the error was found.
    */
   async #fail(reason: FailReason, error: unknown): Promise<void> {
     if (this.#ended) return this.#discard();

@@ -27,11 +27,11 @@ export interface SenderPorts {
   readonly time: Time;
   readonly store: CheckpointStore;
   readonly compression: Compression;
-  /** Shared by all transfers of the node. */
+  /** The rate limit, which all transfers of the node share. */
   readonly bucket: TokenBucket;
   /** Whether a peer is up. Without this method, all peers count as up. */
   isUp?(peer: number): boolean;
-  /** Must copy the message before it returns, since the buffers are reused. */
+  /** Sends a message to a peer. It must copy the message before it returns, since the buffers are reused. */
   send(to: number, message: CheckpointMessage): void;
   event(event: TransferEvent): void;
 }
@@ -40,7 +40,7 @@ export interface SenderTask {
   readonly groupIdx: number;
   readonly to: number;
   readonly transfer: number;
-  /** Released when the sender ends. */
+  /** The pin on the checkpoint to send. The sender releases it when the transfer ends. */
   readonly pin: Pin;
   readonly from: Position;
   readonly hasBase: boolean;
@@ -53,7 +53,10 @@ interface Sent {
   readonly free: () => void;
 }
 
-/** Added to the size of each message, so that many small ones count, too. */
+/**
+ * This overhead is added to the size of each message, so that many small messages also count against the window and the
+ * rate.
+ */
 const HEAD_BYTES = 100;
 
 const nothing = (): void => {};
@@ -79,13 +82,16 @@ export class Sender {
   #ended = false;
   #pumping = false;
   #heardMs: number;
-  /** When the receiver last got further, or began to owe an answer. */
+  /** When the receiver last acknowledged something new, or when the sender began to wait for an acknowledgement. */
   #progressMs: number;
-  /** What may be sent before the next wait for the rate. Transfers take turns by bytes, however small their messages. */
+  /**
+   * How many bytes may still be sent before the sender checks the rate limit again. So transfers get equal turns in
+   * bytes, however small their messages are.
+   */
   #turnBytes = 0;
-  /** The value of `#nextSeq` at the last repetition. */
+  /** The value that `#nextSeq` had when messages were last sent again. */
   #resentBelow = 0;
-  /** The first message that was unacknowledged when the last one was repeated as a probe. */
+  /** The `seq` of the first unacknowledged message, at the time when the last message was sent again as a probe. */
   #probedSeq: number | undefined;
   #resendMs: number;
   #bytesSent = 0;
@@ -147,7 +153,10 @@ export class Sender {
     else this.#acknowledged(message.next);
   }
 
-  /** There is a new connection to the receiver. Messages on the old one may be lost. */
+  /**
+   * Sends all unacknowledged messages again on a new connection to the receiver, since they may be lost with the old
+   * one.
+   */
   reconnected(): void {
     if (!this.#ended) this.#resend();
   }
@@ -169,16 +178,18 @@ export class Sender {
     if (next > 0) this.#begun = true;
     this.#resendAlarm.in(this.#resendMs);
     if (this.#unacked.length < before) this.#progress();
-    // The acknowledgement brings nothing new, so the receiver has found a gap. Below `#resentBelow`, it may only have
-    // received a duplicate: repeating everything for that would soon fill the connection. But if the probe has arrived
-    // and what was sent before it has not, that is lost.
+    // An acknowledgement that brings nothing new means that the receiver has found a gap, so send everything again. Up
+    // to `#resentBelow`, it may only be the answer to a duplicate, and resending for each of those would soon fill the
+    // connection. The exception is the answer to a probe: if the probe has arrived and the messages before it have not,
+    // they are lost.
     else if (before > 0 && (next > this.#resentBelow || next === this.#probedSeq)) this.#resend();
     void this.#pump();
   }
 
   /**
-   * The window doubles with each round trip, and shrinks if a message takes half of `resendMs`. So on a narrow link,
-   * other transfers and forwarded calls wait only about that long behind this one.
+   * Adapts the window to the time that an acknowledged message took. The window doubles with each round trip, and
+   * shrinks if a message takes half of `resendMs` or longer. So on a narrow link, other transfers and forwarded calls
+   * wait only about that long behind this transfer.
    */
   #adaptWindow({ message, sentMs }: Sent): void {
     const { chunkBytes, windowBytes, resendMs } = this.#options;
@@ -188,7 +199,8 @@ export class Sender {
   }
 
   #late(nowMs: number): void {
-    // If nothing is unanswered, the sender itself is waiting for the rate limit.
+    // Do not count the time as silence if the receiver owes no answer. The sender itself is then waiting for the rate
+    // limit.
     if (!this.#awaitsAnswer) this.#heardMs = nowMs;
     if (nowMs - this.#heardMs >= this.#options.giveUpMs) return this.#end('aborted');
     this.#resendMs = Math.min(2 * this.#resendMs, TIMEOUTS.resendMaxMs);
@@ -206,7 +218,10 @@ export class Sender {
     void this.#pump();
   }
 
-  /** The receiver is down and owes an answer. Whatever is sent to it would be taken from the rate of the others. */
+  /**
+   * Whether the receiver is down and owes an answer. The sender then pauses, since whatever it sent would use up the
+   * rate limit that other transfers share.
+   */
   get isGone(): boolean {
     return this.#awaitsAnswer && this.#ports.isUp?.(this.#task.to) === false;
   }
@@ -224,7 +239,10 @@ export class Sender {
     void this.#pump();
   }
 
-  /** Sends as many chunks as the window and the rate allow. Runs once at a time, since chunks are read in order. */
+  /**
+   * Sends as many chunks as the window and the rate allow. Only one call runs at a time, since chunks are read in
+   * order.
+   */
   async #pump(): Promise<void> {
     if (this.#pumping) return;
     this.#pumping = true;
@@ -311,7 +329,7 @@ export class Sender {
     this.#ports.event({ kind: 'progress', side: 'sender', groupIdx, peer, id, bytesDone, bytesTotal });
   }
 
-  /** The files of the checkpoint cannot be read. */
+  /** Ends the transfer and tells the receiver, because the files of the checkpoint cannot be read. */
   #fail(error: unknown): void {
     if (this.#ended) return;
     const { groupIdx, transfer, to, pin } = this.#task;

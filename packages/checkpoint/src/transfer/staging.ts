@@ -26,13 +26,16 @@ import {
 } from '../base/names.ts';
 import type { CheckpointStore, Pin } from '../store/store.ts';
 
-/** Stands for all files before `fileIdx` and the first `offset` bytes of that file. */
+/** The progress of a transfer. It covers all files before `fileIdx`, and the first `offset` bytes of that file. */
 export interface Position {
   readonly fileIdx: number;
   readonly offset: number;
 }
 
-/** fileIdx f64 | offset f64 | crc32 of both u32, little-endian. */
+/**
+ * The size of the progress file. It has `fileIdx` (f64), `offset` (f64) and the CRC-32 of both (u32), all
+ * little-endian.
+ */
 const PROGRESS_BYTES = 20;
 
 const encodeProgress = ({ fileIdx, offset }: Position): Uint8Array => {
@@ -68,7 +71,7 @@ export class ReceivingFolder implements IdentifiedManifest {
   #hash: Hash = createHash('sha256');
   /** Folders with new names that are not durable yet. */
   readonly #unsynced = new Set<string>();
-  /** Set while `markMeanwhile` is at work. Never rejects. */
+  /** The background sync that `markMeanwhile` has started, while it runs. The promise never rejects. */
   #marking: Promise<void> | undefined;
   #markError: Error | undefined;
 
@@ -165,8 +168,9 @@ export class ReceivingFolder implements IdentifiedManifest {
   }
 
   /**
-   * Like `mark`, but in the background, so that the transfer does not wait for a sync of 32 MiB. Returns false if the
-   * last one is not finished yet. An error is thrown by the next call.
+   * Does the same as `mark` in the background, so that the transfer does not wait for a sync of 32 MiB. Returns false
+   * if the previous background sync is not finished yet. If the sync fails, the next call of `append` or `mark` throws
+   * its error.
    */
   markMeanwhile(): boolean {
     if (this.#marking !== undefined) return false;
@@ -206,7 +210,7 @@ export class ReceivingFolder implements IdentifiedManifest {
     if (this.#markError !== undefined) throw this.#markError;
   }
 
-  /** Covers what was written before the call. */
+  /** Syncs everything that was written before this call, and then saves that position in the progress file. */
   async #mark(): Promise<void> {
     const { files } = this.#store;
     await checkRoom(files, this.#side, this.manifest.bytesTotal - this.#bytesDone);
@@ -229,14 +233,14 @@ export class ReceivingFolder implements IdentifiedManifest {
     const path = join(this.#side, relative);
     for (const folder of ['', ...foldersWithin(relative)]) this.#unsynced.add(folder);
     await this.#store.files.makeFolder(parentOf(path));
-    // It may exist from an earlier attempt.
+    // Remove the file first, since an earlier attempt may have left it.
     await this.#store.files.remove(path);
     return this.#store.files.open(path, 'create');
   }
 
   async #closeFile(file: ManifestFile): Promise<void> {
     const open = this.#file;
-    // A background sync may still use this file.
+    // Wait for a background sync, which may still be using this file.
     await this.#marking;
     await open?.sync();
     this.#file = undefined;
