@@ -1,12 +1,15 @@
 /**
- * Which leader this replica follows, and because of which leader it refuses others (docs/internals/protocol.md,
- * "Leases"). It follows a leader that has spoken at a ballot which a quorum has promised. While it is bound to a
- * leader, by a fortification or after a restart, it follows no other. It then only learns from other leaders what is
- * chosen, and asks the leader that it is bound to whether it still leads.
+ * Decides which leader this replica follows, and for the sake of which leader it refuses other nodes
+ * (docs/internals/protocol.md, "Leases"). The replica follows a leader that has sent a message at a ballot which a
+ * quorum has promised.
  *
- * An `Accept` or `ProposerSendSuccess` at a higher ballot does prove that a quorum has promised it, but a quorum of the
- * sender's configuration. If that is an older one, its quorums need not intersect those of the leader that holds the
- * lease. If bound replicas followed the sender, two nodes could hold the lease.
+ * The replica is bound to a leader while it fortifies that leader, and for a while after a restart. It then follows no
+ * other leader. It only learns from other leaders what is chosen, and asks its own leader whether that one still leads.
+ *
+ * A bound replica refuses even a higher ballot. An `Accept` or `ProposerSendSuccess` at that ballot proves that a
+ * quorum has promised it, but only a quorum of the sender's configuration. If that configuration is older, its quorums
+ * need not intersect the quorums of the leader that holds the lease. If bound replicas followed the sender, two nodes
+ * could hold the lease.
  */
 
 import { ballotNode, type Ballot } from './protocol/ballot.ts';
@@ -21,7 +24,7 @@ import type { ReplicaState } from './state/state.ts';
 import type { Replication } from './proposer/replication.ts';
 import type { VoterStatus } from './acceptor/voter-status.ts';
 
-/** What every message of a leader says. */
+/** The fields that `Accept` and `ProposerSendSuccess`, the two messages of a leader, have in common. */
 export interface LeaderWord {
   readonly ballot: Ballot;
   readonly chosenUpTo: number;
@@ -56,14 +59,15 @@ export class Follower {
 
   /**
    * Handles a message from the owner of a ballot that a quorum has promised. Follows the sender, unless this replica
-   * has promised more or is bound to another leader. Returns false if it is bound: then it must do nothing for the
-   * sender.
+   * has promised a higher ballot or is bound to another leader. Returns false if the replica is bound to another
+   * leader. The caller must then neither vote nor reply.
    */
   handleLeaderMessage(from: Speaker, message: LeaderWord): boolean {
     const { lease } = this.#state;
     const { ballot } = message;
     const bond = this.bondAgainst(from);
-    // A lower ballot is refused anyway, and its owner is told of the promise. (Two leaders that both sent
+    // Ignore the sender only if its ballot is at least the one that this replica is bound to. A lower ballot is refused
+    // anyway, and the reply tells its owner of the higher promise. (Otherwise two leaders that both sent
     // `ProposerSendSuccess` to each other would never stop.)
     if (bond !== 0 && ballot >= bond) {
       lease.passedOver = Math.max(lease.passedOver, ballot);
@@ -77,9 +81,10 @@ export class Follower {
   }
 
   /**
-   * Concludes what the leader says is chosen (rule 5), and asks for what is missing here. This is also done for a
-   * leader that is not followed. What it knows is chosen in any case, and this node may have to learn that it is no
-   * longer a voter, so that its own promise does not matter any more.
+   * Concludes the instances that the leader says are chosen (rule 5), and asks for those that are missing here. The
+   * replica also learns from a leader that it does not follow, since that leader's chosen values are chosen in any
+   * case. The replica may have to learn in this way that it is no longer a voter, so that its higher promise no longer
+   * matters.
    */
   learnFrom(from: Speaker, message: LeaderWord): void {
     this.conclude(from, message);
@@ -117,7 +122,10 @@ export class Follower {
     this.#setLeader(0, this.#state.leader.ballot);
   }
 
-  /** Nobody leads at this ballot any more. `by`: the disk that says so, unless it is this node's. */
+  /**
+   * Stops following the leader of this ballot, because that leader's term is over. `by` is the disk of the leader that
+   * said so, or '' if this node was the leader.
+   */
   ended(ballot: Ballot, by = ''): void {
     const { leader } = this.#state;
     if (leader.ballot !== ballot) return;
@@ -126,8 +134,8 @@ export class Follower {
   }
 
   /**
-   * The sender has released this ballot, and with it all its lower ones. This replica may follow it at one of those, if it
-   * has missed that the sender raised its ballot or led again.
+   * Handles the sender's release of this ballot, which also releases all its lower ballots. This replica may still
+   * follow the sender at a lower ballot, if it has missed that the sender raised its ballot or was elected again.
    */
   released(from: Speaker, ballot: Ballot): void {
     const { leader } = this.#state;
@@ -165,14 +173,20 @@ export class Follower {
     return !this.#isOutbid(ballot);
   }
 
-  /** The promise of this node matters only if it may vote: only voters can outbid a leader. */
+  /**
+   * Whether this replica has promised a higher ballot than the given one, and may vote. The promise of a replica that
+   * may not vote is irrelevant, since only voters can outbid a leader.
+   */
   #isOutbid(ballot: Ballot): boolean {
     return ballot < this.#state.acceptor.promised && this.#parts.voterStatus.mayVote;
   }
 
   // ---------------------------------------------------------------- bonds
 
-  /** The ballot because of which this speaker is refused; 0: none. A leader with the lease refuses everybody else. */
+  /**
+   * Returns the ballot for whose sake this replica must refuse the speaker, or 0 if it need not refuse. A leader that
+   * holds the lease refuses every other node.
+   */
   bondAgainst(speaker: Speaker): Ballot {
     const { proposer, nowMs } = this.#state;
     const { lease, self } = this.#parts;
@@ -181,14 +195,16 @@ export class Follower {
   }
 
   /**
-   * Another node was refused because of this ballot. If this node leads at it, it tells the refused node, which has
-   * lost its leader. Otherwise it asks the owner of the ballot whether it still leads. The owner's `Release` may have
-   * been lost, and nobody may be refused for ever because of a leader that does not exist.
+   * Follows up after this replica has refused the node `refused` for the sake of `ballot`. If this node leads at that
+   * ballot, it tells the refused node, which has evidently lost its leader. Otherwise it asks the owner of the ballot
+   * whether it still leads. The owner's `Release` may have been lost, and no node may be refused for ever because of a
+   * leader that does not exist.
    */
   refusedFor(ballot: Ballot, refused: number): void {
     const { proposer } = this.#state;
     const owner = ballotNode(ballot);
-    // The refused node owns the ballot itself. After a restart, the owner of a raised promise is not known.
+    // Do nothing if the refused node owns the ballot itself. That can happen after a restart, when the replica does not
+    // know which disk owns a promise that a change of configuration has raised.
     if (owner === refused) return;
     if (owner !== this.#parts.self.nodeId) this.askForWord(ballot);
     else if (proposer.role === 'leader' && proposer.ballot === ballot) this.#parts.replication.greet(refused);

@@ -47,15 +47,19 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
   const { state, out, self, acceptor, auditor, followerRole, forwarding, leaderRole } = parts;
   const { learner, lease, pipeline, proposer, readIndexer, relay, server, replication, voterStatus, audit } =
     parts;
-  /** A peer says whom it follows. A leader that was heard while it counted as down gets no `peerDown`, so it is left here. */
+  /**
+   * Handles a peer's report of which leader it follows, which may make the peer a relay. If the peer has a leader and
+   * this replica's leader is down, the replica first stops following its own. That is done here because no `peerDown`
+   * comes for a leader that already counted as down when its messages arrived.
+   */
   const heardFollows = (peer: number, followed: number): void => {
     if (followed !== 0 && followerRole.liveLeader === 0) followerRole.leave();
     relay.heard(peer, followed, self.nodeId);
   };
   return {
     PrepareDryRun: (from, message) => {
-      // The candidate knows everything before the instance that it asks from. A voter that has missed the bootstrap of
-      // the group finds out here.
+      // Note that the candidate knows all instances before `message.from`. A voter that has missed the bootstrap of the
+      // group finds out in this way that it is behind.
       learner.hear(from.nodeId, message.from - 1);
       if (!voterStatus.answersVotes(message.from)) return;
       const { liveLeader } = followerRole;
@@ -93,8 +97,8 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       if (isFree && voterStatus.answersVotes(first)) {
         const reply = acceptor.accept(from, message);
         if (reply.verdict === 'accepted') {
-          // An `Accept` for a deferred voter also says that its instances are chosen. Conclude them first: then the
-          // answer acknowledges that as well, and the leader need not tell it again.
+          // Conclude before replying, because an `Accept` for a deferred voter may say that its own instances are
+          // already chosen. The reply then acknowledges that as well, and the leader need not announce it again.
           followerRole.conclude(from, message);
           const { chosenUpTo, checksum } = state.learner;
           out.vote(from.nodeId, reply.chosenUpTo === chosenUpTo ? reply : { ...reply, chosenUpTo, checksum });
@@ -113,11 +117,12 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     ProposerSendSuccess: (from, message) => {
       const isFree = followerRole.handleLeaderMessage(from, message);
       followerRole.learnFrom(from, message);
-      // No acknowledgement, so that the leader repeats the message.
+      // A replica that is bound to another leader sends no acknowledgement, so that the sender repeats the message.
       if (!isFree) return;
       // Learners fortify the leader, too. They may become voters, and count from then on.
       if (lease.isOn && voterStatus.isBound && !isInitial(state.configuration)) {
-        // The message proves that a quorum has promised this ballot, so a lower promise is worth nothing any more.
+        // Raise the promise to the leader's ballot. The message proves that a quorum has promised this ballot, so a
+        // lower promise is of no use any more.
         if (message.ballot > state.acceptor.promised) acceptor.promise(message.ballot, from.storageId);
         lease.fortify(from, message.ballot);
         lease.answer(from, message.ballot);
@@ -147,18 +152,20 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     RefusedFor: (from, { ballot }) => {
       const { stopped, proposer: own } = state;
       if (ballotNode(ballot) !== self.nodeId) return;
-      // At this ballot, or at a later one that the sender has not heard of.
+      // Tell the sender who leads if this node leads at that ballot, or at a later one that the sender has not heard
+      // of.
       const leads = own.role === 'leader' && own.ballot >= ballot && stopped === undefined;
       if (leads) replication.greet(from.nodeId);
-      // A ballot that is being prepared, or is just being replaced by a higher one, is not over. A ballot above the
-      // promise never belonged to this disk, unless it has deleted a replica.
+      // Otherwise release the ballot, with two exceptions. A ballot is not over while it is being prepared, or is just
+      // being replaced by a higher one. And a ballot above the promise never belonged to this disk, unless the disk has
+      // deleted an earlier replica of the group.
       else if (
         own.ballot !== ballot &&
         !lease.isKept(ballot) &&
         (voterStatus.isReturning || (ballot <= state.acceptor.promised && !voterStatus.isReplacing))
       ) {
-        // A vote, so that the promise is on disk first. If a change that was just learned has raised it, a crash could
-        // still undo that.
+        // Send the `Release` as a vote, so that the promise is on disk first. If a change of configuration that was
+        // just learned has raised the promise, a crash could still undo that.
         out.vote(from.nodeId, { kind: 'Release', ballot });
       }
     },
@@ -172,7 +179,8 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     AskForLearn: (from, message) => {
       replication.asked(from.nodeId, message.from);
       server.askForLearn(from.nodeId, message.from);
-      // The sender has everything before `from`. Perhaps this node knows no voter any more that could tell it so.
+      // Note that the sender has all instances before `message.from`. This may be the only way for this node to find
+      // out that it is behind, if all voters that it knows are gone.
       learner.hear(from.nodeId, message.from - 1);
     },
     SendNowInstanceId: (from, message) => {
@@ -183,7 +191,8 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     SendLearnValue: (from, message) => {
       const { chosenUpTo } = state.learner;
       const newest = learner.sendLearnValue(from.nodeId, message);
-      // Rule 5 (phxpaxos S3): an instance at or above `from` was chosen at another ballot. The own ballot is over.
+      // Step down if an instance that this node's ballot covers (from `proposer.from` on) was chosen at another ballot.
+      // This node's ballot is then over (rule 5, phxpaxos S3).
       const { role, from: open } = state.proposer;
       const isForeign = newest >= open || state.learner.chosenUpTo > chosenUpTo;
       if (isForeign && (role === 'preparing' || role === 'leader')) {

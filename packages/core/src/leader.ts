@@ -47,7 +47,8 @@ export class Leader {
 
   phase1(from: Speaker, chosenUpTo: number, outcome: Phase1Outcome): void {
     if (outcome === 'behind') {
-      // Nothing can be learned from a node that is down, such as one whose disk hangs. The other voters may be a quorum.
+      // Step down to catch up, but only if the node that is ahead is up. Nothing can be learned from a node that is
+      // down, for example because its disk hangs, and the other voters may still be a quorum.
       if (this.#state.alive.has(from.nodeId)) this.stepDown('behind: must learn first');
       this.#parts.learner.hear(from.nodeId, chosenUpTo);
     } else if (outcome === 'outbid') {
@@ -74,13 +75,17 @@ export class Leader {
     );
   }
 
-  /** Every answer of a follower says how far its log is, and has a checksum to compare. */
+  /**
+   * Handles the fields that every reply of a follower has: records how far its log is chosen, and compares its
+   * checksum.
+   */
   hearFollower(
     from: Speaker,
     message: { readonly verdict?: string; readonly chosenUpTo: number; readonly checksum: number },
   ): void {
     this.#parts.replication.acknowledged(from.nodeId, message.chosenUpTo);
-    // What is still in flight here will be chosen shortly. Only what lies beyond was chosen at another ballot.
+    // Learn from the follower only if it knows of values that were chosen at another ballot, such as those beyond the
+    // last proposal. The instances that are still in flight here will be concluded shortly anyway.
     const { chosenUpTo } = message;
     if (message.verdict === 'chosen' || chosenUpTo >= this.#state.proposer.next) {
       this.#parts.learner.hear(from.nodeId, chosenUpTo);
@@ -89,9 +94,9 @@ export class Leader {
   }
 
   /**
-   * A voter has promised a higher ballot. With the lease, no other node can become leader. So this node chooses an even
-   * higher ballot at once, and its followers stay bound to it meanwhile. Without the lease, it steps down, and finds
-   * out by a dry run whether to lead again.
+   * Reacts to a voter that has promised a higher ballot. If this leader holds the lease, no other node can become
+   * leader. So it moves to an even higher ballot at once, and its followers stay bound to it meanwhile. Without the
+   * lease, it steps down, and finds out by a dry run whether to lead again.
    */
   outbid(from: Speaker, promised: Ballot): void {
     const { proposer, configuration, nowMs } = this.#state;
@@ -99,13 +104,18 @@ export class Leader {
     if (proposer.role !== 'leader' || promised <= proposer.ballot || !mayVote(configuration, from)) return;
     if (this.#parts.lease.isHeld(nowMs)) return this.#raise('raises its ballot above the promise of a voter');
     this.stepDown('a voter promised a higher ballot');
-    // Two nodes could go on outbidding each other if both are needed for a quorum. So the one with the higher id waits
-    // for the regular elections.
+    // Campaign again at once, unless the owner of the higher ballot is alive and has a lower id. Two nodes that are
+    // both needed for a quorum could go on outbidding each other, so the one with the higher id waits for a regular
+    // election.
     const owner = ballotNode(promised);
     if (!this.#state.alive.has(owner) || owner > this.#parts.self.nodeId) this.#parts.campaign();
   }
 
-  /** Goes on at a higher ballot, without releasing this one. Only the lease proves that it is still the same reign. */
+  /**
+   * Starts phase 1 at a higher ballot, without releasing the current ballot. The new ballot counts as the same term of
+   * office (`reign`) only if this node holds the lease, since nothing else proves that no other node has led in
+   * between.
+   */
   #raise(reason: string): void {
     const { proposer, nowMs } = this.#state;
     const first = proposer.reign === 0 ? proposer.ballot : proposer.reign;
@@ -125,7 +135,8 @@ export class Leader {
       this.#parts.learner.conclude(this.#state.proposer.ballot, next.value);
       this.#parts.pipeline.landed(next.instanceId);
       if (this.#state.proposer.role === 'leader' && next.instanceId === this.#state.configuration.version) {
-        // The disk may have promised and fortified this ballot with a replica that was deleted since (M8).
+        // Move to a higher ballot if the change has readmitted a disk. A replica that was since deleted from that disk
+        // may have promised and fortified the current ballot, and that must not count (M8).
         if (hasReadmitted(before, this.#state.configuration))
           return this.#raise('raises its ballot for a disk that returns');
         if (this.#parts.proposer.regather()) this.#parts.pipeline.resume();
@@ -133,7 +144,10 @@ export class Leader {
     }
   }
 
-  /** `successor`: the node that was told to take over. It tells the others. */
+  /**
+   * Makes this node a follower, and releases its ballot. `successor` is the node that was told to take over, if any.
+   * The successor then tells the other members of the release.
+   */
   stepDown(reason: string, successor = 0): void {
     const { proposer, alive } = this.#state;
     const { ballot, role } = proposer;
@@ -147,7 +161,7 @@ export class Leader {
     release();
   }
 
-  /** `release` tells the other nodes. */
+  /** Ends this node's leadership at its current ballot. The callback `release` is the place to tell the other nodes. */
   #leadNoMore(reason: string, release: () => void): void {
     const { proposer, lease } = this.#state;
     const { ballot } = proposer;
@@ -159,7 +173,7 @@ export class Leader {
     this.#parts.followerRole.ended(ballot);
   }
 
-  /** Prepares what `handOver` completes; see `ReplicaInputs.transfer`. */
+  /** Begins a transfer of leadership to this node id. `handOver` completes it. See `ReplicaInputs.transfer`. */
   transfer(nodeId: number): boolean {
     const { proposer, configuration, alive, nowMs } = this.#state;
     const { pipeline, self, transferMs } = this.#parts;
@@ -181,8 +195,8 @@ export class Leader {
     if (!alive.has(to)) return this.keepLeading();
     if (!this.#parts.replication.isDrainedFor(to)) return;
     this.#out.send(to, { kind: 'Transfer', ballot, chosenUpTo: learner.chosenUpTo });
-    // This node would be the first to campaign again, and would outbid the successor, whose own promise must be on disk
-    // before anybody hears of its ballot.
+    // Do not campaign for a while. Otherwise this node would be the first to campaign, and would outbid the successor,
+    // which must write its own promise to disk before anybody hears of its ballot.
     lease.notStandingUntilMs = Math.max(lease.notStandingUntilMs, nowMs + this.#parts.transferMs);
     this.stepDown(`hands over to ${to}`, to);
   }
@@ -193,7 +207,10 @@ export class Leader {
     proposer.transferUntilMs = Infinity;
   }
 
-  /** Another leader has handed over to this node and released its ballot, so no dry run is needed. */
+  /**
+   * Takes over from a leader that has handed over to this node and released its ballot, `token`. Starts phase 1 without
+   * a dry run, if this replica is able to lead.
+   */
   succeed(token: Ballot, chosenUpTo: number): void {
     const { proposer, acceptor, learner } = this.#state;
     const isFree = proposer.role === 'follower' || proposer.role === 'dry-run';

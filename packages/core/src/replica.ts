@@ -54,7 +54,9 @@ const OWNED: ReadonlySet<MessageKind> = new Set([
   'Transfer',
 ]);
 
-/** Messages that a stopped replica still answers, by saying that it does not lead. So nobody waits for it. */
+/**
+ * Messages that a stopped replica still answers, by saying that it does not lead, so that no other node waits for it.
+ */
 const ANSWERED_WHEN_STOPPED: ReadonlySet<MessageKind> = new Set([
   'SendNewValue',
   'AskForReadIndex',
@@ -85,7 +87,10 @@ export class Replica implements ReplicaInputs {
   readonly #truncation: Truncation;
   readonly #handlers: Handlers;
 
-  /** Starts from what the disk holds. If `state` is given, continues from exactly there (simulator, model checker). */
+  /**
+   * Restores the replica from what the disk holds. The simulator and the model checker pass `state` instead, to
+   * continue from exactly that state.
+   */
   constructor(options: ReplicaOptions, stored: StoredReplica, state?: ReplicaState) {
     const { self, tuning, ports } = options;
     this.#options = options;
@@ -244,8 +249,8 @@ export class Replica implements ReplicaInputs {
   campaign(mayStand = true): void {
     const { proposer, stopped, nowMs, lease, acceptor, alive } = this.state;
     if (stopped !== undefined || proposer.role !== 'follower') return;
-    // Another candidate is about to lead, and is still fetching this acceptor's report. A campaign would outbid it and
-    // begin the same work again, possibly without end.
+    // Do not campaign while another live candidate is still fetching the pages of this acceptor's `PrepareReply`. A
+    // campaign would outbid that candidate and begin the same work again, possibly without end.
     if (nowMs < acceptor.askedUntilMs && alive.has(ballotNode(acceptor.promised))) return;
     if (this.#proposer.fetcher !== 0) return;
     this.#followerRole.reconsider();
@@ -253,7 +258,8 @@ export class Replica implements ReplicaInputs {
     const bond = this.#lease.bondAgainst(this.#options.self);
     const isEligible = stands && this.#voterStatus.mayVote && !this.#voterStatus.isEmptyInGroup;
     if (bond !== 0 && stands) this.#followerRole.askForWord(bond);
-    // If too few voters are alive, the others may have been replaced.
+    // Ask the peers for news if this replica cannot start a dry run. If too few voters are alive, the missing voters
+    // may have been replaced by a change that this replica has not learned.
     else if (!isEligible || !this.#proposer.dryRun()) this.#learner.inquire();
   }
 
@@ -262,7 +268,7 @@ export class Replica implements ReplicaInputs {
     const { alive, disks, leader } = this.state;
     const wasDown = !alive.has(nodeId);
     alive.add(nodeId);
-    // The leader was the disk that this node had before.
+    // Stop following the peer if it has come back with another disk, since it was the old disk that led.
     if (leader.nodeId === nodeId && disks.has(nodeId) && disks.get(nodeId) !== storageId)
       this.#followerRole.leave();
     disks.set(nodeId, storageId);
@@ -276,7 +282,8 @@ export class Replica implements ReplicaInputs {
     this.#proposer.repeat(nodeId);
     if (leader.nodeId !== nodeId) return;
     this.#pending.resendFrom(0);
-    // The leader was heard while it counted as down, so no `peerDown` would have told of a restart since then.
+    // Ask the leader whether it still leads. This replica began to follow it while it counted as down, so no `peerDown`
+    // would have revealed a restart since then.
     if (wasDown) this.#followerRole.askForWord(leader.ballot);
   }
 
@@ -371,7 +378,8 @@ export class Replica implements ReplicaInputs {
 
   stop(reason: string): void {
     if (this.state.stopped !== undefined) return;
-    // A stopped replica repeats nothing, and it may have handed over only a moment ago.
+    // Send a pending `Release` one last time. The replica may have handed over only a moment ago, and a stopped replica
+    // repeats nothing.
     this.#lease.repeatRelease();
     if (this.state.proposer.role !== 'follower') this.#leaderRole.stepDown(reason);
     this.#followerRole.leave();
@@ -402,7 +410,8 @@ export class Replica implements ReplicaInputs {
     this.#replication.tick();
     this.#readIndexer.tick();
     this.#forwarding.tick();
-    // The next proposal writes the meta row. While deferred voters are owed something, it is likely to come soon.
+    // Write the changed meta row now, unless a proposal is expected, whose write will include the row. While instances
+    // are held back from deferred voters, a proposal is likely to come soon.
     const waiting = proposer.role === 'leader' ? session.units.length : 0;
     const open = proposer.inflight.size + proposer.trailing.owed.length + waiting;
     if (this.#out.hasLazyMeta && open === 0) this.#out.meta(true);
@@ -410,8 +419,8 @@ export class Replica implements ReplicaInputs {
   }
 
   /**
-   * Promises wait for disks, and a new campaign would only add writes. So phase 1 gets more time while disks are slow. They may
-   * recover at any moment, so that time is given in steps.
+   * When the campaign times out. Phase 1 gets extra time while disks are slow, because promises wait for disks, and a
+   * new campaign would only add writes. The extra time is granted in steps, since the disks may recover at any moment.
    */
   get #campaignDeadlineMs(): number {
     const { proposer, nowMs } = this.state;
@@ -441,7 +450,8 @@ export class Replica implements ReplicaInputs {
     if (this.state.stopped === undefined) {
       this.#forwarding.handOver(this.#voterStatus.isBound);
       this.#pipeline.pump();
-      // Before `announce`: members that are given a read index wait to be told what is chosen.
+      // Answer reads before `announce`, so that a member that gets a read index is told in the same turn what is
+      // chosen.
       this.#readIndexer.pump(this.#pipeline.isReady, this.#mayServeByLease(readClock));
       this.#replication.announce();
       if (this.state.proposer.transferTo !== 0) this.#leaderRole.handOver();
@@ -466,7 +476,8 @@ export class Replica implements ReplicaInputs {
   }
 
   /**
-   * Whether this was a vote that decided nothing, and that nothing waits for. The next turn handles what else it says.
+   * Whether this message was a vote that decided nothing, while nothing else waits, so that the driver may skip `take`.
+   * The next turn handles whatever else the message says.
    */
   #isOnlyCounted(message: Message): boolean {
     if (message.kind !== 'AcceptReply' || message.verdict !== 'accepted') return false;
@@ -492,7 +503,10 @@ export class Replica implements ReplicaInputs {
       this.stop('diverged from a majority of the others');
   }
 
-  /** Rule 4: a change takes effect here, as soon as it is concluded. */
+  /**
+   * Applies a change of configuration in this instance, if it has one. A change takes effect as soon as it is concluded
+   * (rule 4).
+   */
   #concluded(instanceId: number, ballot: Ballot, value: Uint8Array): void {
     const { ports } = this.#options;
     if (!ports.changesConfiguration(value)) return;
@@ -509,14 +523,18 @@ export class Replica implements ReplicaInputs {
     this.#readIndexer.configurationChanged();
     this.#acceptor.promise(ballot, '');
     const write = this.#out.meta(true);
-    // Once a quorum has executed a removal, the removed disks may be deleted. A restart must not need them again (M5).
+    // Execute a removal only after it is on disk. Once a quorum has executed the removal, the removed disks may be
+    // deleted, so a restart must not need them again (M5).
     if (removes) this.#out.executeAfter(write);
     this.#lease.review();
     this.#out.event({ kind: 'configuration', instanceId, configuration: after });
     this.#voterStatus.review();
   }
 
-  /** Runs after every input. If the own acceptor has promised a higher ballot, the own proposer's ballot is over. */
+  /**
+   * Runs after every input, and brings the roles in line with the acceptor. This node steps down, or stops following
+   * its leader, if it has promised a higher ballot. A leader also steps down if it is no longer a voter.
+   */
   #settle(): void {
     const { proposer, acceptor } = this.state;
     const holdsBallot = proposer.role === 'preparing' || proposer.role === 'leader';

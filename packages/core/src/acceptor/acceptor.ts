@@ -58,7 +58,10 @@ export class Acceptor {
     };
   }
 
-  /** `isBound`: this replica is bound to another leader, so nobody else gets a promise (lease.ts). */
+  /**
+   * Answers a `Prepare` (phase 1b). If `isBound` is true, this replica is committed to another leader's lease, and
+   * refuses the candidate (lease.ts).
+   */
   prepare(from: Speaker, message: MessageMap['Prepare'], isBound = false): MessageOf<'PrepareReply'> {
     const { acceptor, learner } = this.#state;
     const answer = (
@@ -137,7 +140,8 @@ export class Acceptor {
     const { instanceId, value } = entry;
     if (instanceId > learner.chosenUpTo + this.#limits.acceptAheadInstances) return false;
     const held = acceptor.accepted.get(instanceId);
-    // What is known to be chosen stays as it is. Holding the same value is a vote for it at any later ballot.
+    // Never overwrite a value that is known to be chosen, or that was accepted at this ballot. If the leader proposes
+    // the same value, it still gets the vote, since holding a chosen value counts as a vote for it at any later ballot.
     if (held !== undefined && (held.chosen || held.ballot === ballot)) return sameBytes(held.value, value);
     if (held === undefined && !this.#hasRoom(entry)) return false;
     const writeSeq = this.#out.record({ instanceId, ballot, chosen: false, value });
@@ -145,7 +149,10 @@ export class Acceptor {
     return true;
   }
 
-  /** The instances of one window always fit, so that a replica that keeps up never refuses its leader. */
+  /**
+   * Whether the memory limits allow accepting this entry. The instances of one window always fit, so that a replica
+   * that keeps up never refuses its leader.
+   */
   #hasRoom({ instanceId, value }: InstanceValue): boolean {
     const { acceptor, learner } = this.#state;
     const { windowInstances, acceptAheadBytes } = this.#limits;

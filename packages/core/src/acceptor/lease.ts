@@ -1,7 +1,12 @@
 /**
- * Leases of one group (docs/internals/protocol.md, "Leases"). As a voter, this replica fortifies a leader. While its
- * node then supports the leader's node at the same epoch, it promises nothing to anybody else and accepts nothing from
- * anybody else. As a leader, it holds the lease while a quorum has fortified it at epochs that are current and have not
+ * The leader leases of one group (docs/internals/protocol.md, "Leases"). They build on support between nodes: a
+ * time-limited promise that heartbeats renew. An epoch is an unbroken period of support.
+ *
+ * As a voter, this replica fortifies a leader, which means that it commits itself to that leader. As long as this node
+ * supports the leader's node at the same epoch, the replica promises nothing to other nodes and accepts nothing from
+ * them.
+ *
+ * As a leader, this replica holds the lease while a quorum has fortified it at epochs that are current and have not
  * expired. While it holds the lease, no other node gets a value chosen.
  *
  * Without a `SupportTable` there are no leases, and nothing here has any effect.
@@ -34,8 +39,9 @@ export class Lease {
   // ---------------------------------------------------------------- as a voter
 
   /**
-   * Fortifies the leader of this ballot, after an `Accept` or `ProposerSendSuccess` from it was taken. Returns whether
-   * that is new. A candidate is never fortified, since it has not proved that a quorum has promised.
+   * Fortifies the leader of this ballot, after this replica has accepted an `Accept` or `ProposerSendSuccess` from it.
+   * Returns true if the fortification is new. A candidate is never fortified, since it has not proved that a quorum has
+   * promised.
    */
   fortify(from: Speaker, ballot: Ballot): boolean {
     const { lease, acceptor } = this.#state;
@@ -51,14 +57,20 @@ export class Lease {
     return true;
   }
 
-  /** Whether an `Accept` of this leader would change nothing here. */
+  /**
+   * Whether this replica already fortifies this leader at this ballot, so that another `Accept` from it needs no new
+   * fortification. Always true if leases are off.
+   */
   isFortifiedBy(leader: Speaker, ballot: Ballot): boolean {
     if (!this.isOn) return true;
     const fortified = this.#present();
     return fortified !== undefined && fortified.ballot === ballot && isOf(fortified, leader);
   }
 
-  /** Tells the leader at which epoch it is fortified. Sent only when the promise behind it is on disk (rule 1). */
+  /**
+   * Sends `Fortified`, which tells the leader at which epoch this replica fortifies it. The message waits until the
+   * promise of the ballot is on disk (rule 1).
+   */
   answer(from: Speaker, ballot: Ballot): void {
     const fortified = this.#present();
     if (fortified?.ballot !== ballot || fortified.nodeId !== from.nodeId) return;
@@ -68,22 +80,25 @@ export class Lease {
   }
 
   /**
-   * The owner of the ballot no longer leads at it or any lower one. `by`: the owner's disk; '' if another node says so.
+   * Records that the owner of the ballot no longer leads at that ballot or any lower one, and stops fortifying the
+   * owner. `by` is the owner's disk, or '' if the news comes from another node.
    */
   released(ballot: Ballot, by: string): void {
     const { lease, acceptor } = this.#state;
     const { fortified } = lease;
     if (!this.isOn) return;
     const isTold = (disk: string): boolean => by === '' || disk === '' || by === disk;
-    // Only for exactly this promise. Otherwise the release could later count for another one.
+    // Remember the release only if it is for exactly the promised ballot. Otherwise it could later be applied to a
+    // different promise.
     if (ballot === acceptor.promised && isTold(acceptor.promisedTo)) lease.released = ballot;
     if (fortified?.nodeId !== ballotNode(ballot) || ballot < fortified.ballot) return;
     if (isTold(fortified.storageId)) lease.fortified = undefined;
   }
 
   /**
-   * The ballot because of which this candidate (perhaps this node itself) gets no promise; 0: it may get one. It is the
-   * ballot of the fortified leader or, for a while after a start, the promise from before the start.
+   * Returns the ballot for whose sake this replica must refuse the candidate, which may be this node itself. Returns 0
+   * if the candidate may get a promise. The ballot is that of the fortified leader or, for a while after a start, the
+   * ballot that was promised before the start.
    */
   bondAgainst(candidate: Speaker): Ballot {
     const { support } = this.#options.lease ?? {};
@@ -94,9 +109,10 @@ export class Lease {
   }
 
   /**
-   * A node that was restarted has forgotten whom it supported. That can only have been the owner of its promise. If a
-   * change of configuration has raised the promise since, the owner is not known. Then nobody gets a promise until the
-   * wait is over.
+   * Does the work of `bondAgainst` shortly after a restart, when the node has forgotten which leader it fortified. That
+   * leader can only have been the owner of the promised ballot, so all other candidates are refused. If a change of
+   * configuration has raised the promise since, the owner is not known. Then every candidate is refused until the wait
+   * is over.
    */
   #bondOfRestart(candidate: Speaker): Ballot {
     const { acceptor, lease } = this.#state;
@@ -108,7 +124,7 @@ export class Lease {
     return candidate.nodeId === owner && promisedTo === candidate.storageId ? 0 : promised;
   }
 
-  /** The fortification, if the epoch between the two nodes is still the same. */
+  /** Returns the fortified leader, unless this node's support for it has ended or moved to another epoch. */
   #present(): Fortified | undefined {
     const { fortified } = this.#state.lease;
     const { support } = this.#options.lease ?? {};
@@ -118,7 +134,7 @@ export class Lease {
 
   // ---------------------------------------------------------------- as a leader
 
-  /** This node begins to lead at a new ballot. */
+  /** Resets the leader's lease state. Call this when the node begins to lead at a new ballot. */
   lead(): void {
     const { lease, nowMs, proposer } = this.#state;
     if (!this.isOn) return;
@@ -149,7 +165,8 @@ export class Lease {
     const { self, lease: options } = this.#options;
     if (options === undefined || proposer.role !== 'leader' || isInitial(configuration)) return false;
     if (acceptor.promised !== proposer.ballot || this.#state.stopped !== undefined) return false;
-    // A recovered value may hold a change that was already chosen. Its configuration would have to be counted, too.
+    // There is no lease until all recovered values are proposed again. One of them may hold a change of configuration
+    // that was already chosen, and the lease would need a quorum of that configuration, too.
     if (proposer.next <= proposer.recoveredUpTo) return false;
     if (!mayVote(configuration, self)) return false;
     return this.#configurations().every((each) => this.#isQuorum(each, options, readingMs));
@@ -173,7 +190,10 @@ export class Lease {
     return quorumSystem(configuration).isQuorum(counted);
   }
 
-  /** Until when a fortifier counts. Its answer must name the present epoch between the two nodes. */
+  /**
+   * Returns until when a member that has fortified this leader counts towards the lease. It does not count at all
+   * unless its `Fortified` names the current epoch of its support.
+   */
   #countsUntil(nodeId: number, { support, capMs }: LeaseOptions): number {
     const answered = this.#state.lease.fortifiers.get(nodeId);
     const held = support.held(nodeId);
@@ -183,7 +203,10 @@ export class Lease {
     return isPresent ? Math.min(held.untilMs, held.sentMs + capMs) : -Infinity;
   }
 
-  /** Whether this member supports this node, but has not answered yet that it has fortified it at the present epoch. */
+  /**
+   * Whether the leader still waits for a `Fortified` from this member: the member supports this node, but has not
+   * fortified it at the current epoch.
+   */
   isAwaited(nodeId: number): boolean {
     const { configuration, lease } = this.#state;
     const { lease: options } = this.#options;
@@ -196,15 +219,18 @@ export class Lease {
   }
 
   /**
-   * A member that has promised a higher ballot cannot fortify this one. If it is a learner, this leader does not wait
-   * for it, since no leader raises its ballot because of a learner.
+   * Records that a member has promised a higher ballot, and so cannot fortify this leader. If the member is a learner,
+   * the leader stops waiting for its `Fortified`, since no leader raises its ballot because of a learner.
    */
   heardPromise(from: Speaker, promised: Ballot): void {
     const { lease, proposer } = this.#state;
     if (this.isOn && promised > proposer.ballot) lease.declined.add(from.nodeId);
   }
 
-  /** Call when something has changed that the lease rests on. Records since when the lease is missing. */
+  /**
+   * Checks whether this leader holds the lease, and records since when the lease is missing. Call this after a change
+   * of anything that the lease depends on.
+   */
   review(): void {
     const { proposer, lease, nowMs } = this.#state;
     if (!this.isOn || proposer.role !== 'leader') return;
@@ -212,7 +238,7 @@ export class Lease {
     else if (lease.withoutSinceMs === Infinity) lease.withoutSinceMs = nowMs;
   }
 
-  /** A quorum has accepted something at this ballot. */
+  /** Records that a quorum has just confirmed this leader's ballot, for example by accepting a value. */
   confirmed(): void {
     if (this.isOn) this.#state.lease.confirmedMs = this.#state.nowMs;
   }
@@ -230,9 +256,9 @@ export class Lease {
   }
 
   /**
-   * Whether this leader has had neither the lease nor a quorum that confirmed its ballot for as long as support lasts.
-   * It must then give up, since followers may be bound to it although it cannot lead. Halfway, it asks them, or
-   * sooner if their answers could not be back in time.
+   * Whether this leader must step down, because it has had neither the lease nor a quorum that confirmed its ballot for
+   * a whole duration of support. Followers may be bound to it although it cannot lead. Halfway through that time, this
+   * method asks the members to confirm the ballot. It asks sooner if their answers could otherwise not be back in time.
    */
   isForlorn(): boolean {
     const { lease, proposer, nowMs } = this.#state;
@@ -249,7 +275,10 @@ export class Lease {
     return false;
   }
 
-  /** Whether congested links keep a quorum from answering in time. A new leader would only send the same values again. */
+  /**
+   * Whether the members behind congested links would be a quorum with this leader, so that congestion explains the
+   * missing answers. The leader then stays, since a new leader would only send the same values again.
+   */
   get #areAnswersQueued(): boolean {
     const congested = this.#others().filter((nodeId) => linksOf(this.#options).isCongested(nodeId));
     const voters = new Set([this.#options.self.nodeId, ...congested]);
@@ -282,10 +311,12 @@ export class Lease {
   // ---------------------------------------------------------------- release
 
   /**
-   * Releases the ballot at which this node led, for good: it serves no more reads at this ballot, and needs a new one
-   * to lead again. `Release` is repeated until all members have acknowledged it, even after another node has begun to lead.
-   * A member that cannot reach that node hears nothing else, and would follow this one for ever.
-   * `Release` is sent at once, unless a successor was told already. Returns undefined if there is nothing to release.
+   * Releases the ballot at which this node led, for good: the node serves no more reads at this ballot, and needs a new
+   * ballot to lead again. Returns the ballot, or undefined if there is nothing to release.
+   *
+   * `Release` is sent at once, unless the node has handed over to a `successor`. It is repeated until all members have
+   * acknowledged it, even after another node has begun to lead. A member that cannot reach the new leader hears nothing
+   * else, and would follow this node for ever.
    */
   release(successor = 0): Ballot | undefined {
     const { lease, nowMs } = this.#state;
@@ -297,8 +328,8 @@ export class Lease {
     lease.withoutSinceMs = Infinity;
     const retryMs = this.#options.tuning.retryMinMs;
     lease.releasing = { ballot, waiting: new Set(this.#others()), retryAtMs: nowMs + retryMs, retryMs };
-    // If the others knew at once, one of them might campaign before the successor's `Prepare` arrives. The successor
-    // tells them itself (`ReleasedTo`).
+    // After a handover, do not send `Release` yet: a member that got it might campaign before the successor's `Prepare`
+    // arrives. The successor tells the members itself, with `ReleasedTo`.
     if (successor !== 0) return ballot;
     for (const nodeId of lease.releasing.waiting) this.#out.send(nodeId, { kind: 'Release', ballot });
     return ballot;
@@ -311,7 +342,10 @@ export class Lease {
     if (lease.releasing.waiting.size === 0) lease.releasing = undefined;
   }
 
-  /** Resumes the `Release` for a member that was down. It may have counted this node as up all the time. */
+  /**
+   * Resumes sending `Release` to a member that was down. The member may have seen this node as up all the time, and may
+   * still follow it.
+   */
   peerUp(nodeId: number): void {
     const { lease, nowMs } = this.#state;
     const { releasing } = lease;
@@ -320,7 +354,8 @@ export class Lease {
   }
 
   /**
-   * Whether this node led at this ballot, and has not released it because a higher one of its own is to follow at once.
+   * Whether this node has led at this ballot and has not released it. A leader keeps its old ballot in this way while
+   * it moves directly to a higher ballot.
    */
   isKept(ballot: Ballot): boolean {
     return this.#state.lease.unreleased === ballot;
@@ -335,8 +370,9 @@ export class Lease {
   }
 
   /**
-   * Sends `Release` to those who have not acknowledged it, and returns whether there are any. Once another node has led at
-   * a higher ballot, only live members count, so that a dead or removed one does not keep an idle group sending.
+   * Sends `Release` to the members that have not acknowledged it, and returns whether there are any. Once another node
+   * has led at a higher ballot, only live members count, so that a dead or removed member does not keep an idle group
+   * sending.
    */
   repeatRelease(): boolean {
     const { lease, leader, alive } = this.#state;
@@ -361,7 +397,7 @@ export class Lease {
     return [...new Set(all)].filter((nodeId) => nodeId !== this.#options.self.nodeId);
   }
 
-  /** The present configuration, and one that is proposed and not concluded yet. */
+  /** Returns the present configuration and, if a change is in flight, the configuration that the change proposes. */
   #configurations(): Configuration[] {
     const { configuration, proposer } = this.#state;
     return proposer.proposed === undefined ? [configuration] : [configuration, proposer.proposed];

@@ -17,7 +17,10 @@ export class VoterStatus {
     this.#self = self;
   }
 
-  /** Whether the configuration is from before this replica's time. What it says of this disk is meant for another one. */
+  /**
+   * Whether this replica is still learning the log from before it was added. What those older configurations say about
+   * this disk applies to an earlier replica, and not to this one.
+   */
   get isJoining(): boolean {
     return this.#state.joinsAt !== undefined;
   }
@@ -34,16 +37,16 @@ export class VoterStatus {
   }
 
   /**
-   * Whether this node is a member, but not with this disk. Then this disk cannot speak for what the other one promised,
-   * or for ballots at which it led.
+   * Whether this node is a member, but the configuration does not bind it to this disk. This disk then cannot answer
+   * for the promises of the node's other disk, or for the ballots at which the other disk led.
    */
   get isReplacing(): boolean {
     return memberOf(this.#state.configuration, this.#self.nodeId) !== undefined && !this.isBound;
   }
 
   /**
-   * Whether this disk may have had a replica of the group that it has deleted, and is not bound again yet. That
-   * replica leads no more, and nobody else can say so.
+   * Whether this disk may have had an earlier replica of the group, which it has deleted, and is not bound again yet.
+   * The deleted replica no longer leads, and only this replica can tell the others so.
    */
   get isReturning(): boolean {
     const { configuration } = this.#state;
@@ -54,8 +57,9 @@ export class VoterStatus {
   }
 
   /**
-   * Whether the group has a log, of which this disk holds nothing, and it may replace a disk that has voted. A disk on
-   * record replaces none, and its vote may be needed to finish the bootstrap.
+   * Whether this disk is empty although the group already has a log, so that it may be the replacement of a disk that
+   * has voted. A disk among the group's `founders` is exempt: it replaces no disk, and its vote may be needed to finish
+   * the bootstrap.
    */
   get isEmptyInGroup(): boolean {
     const { configuration, heardGid } = this.#state;
@@ -82,7 +86,10 @@ export class VoterStatus {
     return false;
   }
 
-  /** Call when the configuration has changed. */
+  /**
+   * Ends the joining phase if its configuration is reached, and reports if another disk is bound to this voter. Call
+   * this when the configuration has changed.
+   */
   review(): void {
     const { configuration, joinsAt } = this.#state;
     if (joinsAt !== undefined && hasReached(configuration, joinsAt)) this.#state.joinsAt = undefined;

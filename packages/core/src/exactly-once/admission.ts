@@ -9,7 +9,7 @@ import { boundStorage, type Configuration } from '../protocol/configuration.ts';
 export interface ExecutionRow {
   readonly storageId: string;
   readonly boot: number;
-  /** Changed only by `admit`. */
+  /** The seq of the node's last executed proposal. Only `admit` changes it. */
   last: number;
 }
 
@@ -17,9 +17,13 @@ export interface ExecutionRow {
 export type ExecutionTable = Map<number, ExecutionRow>;
 
 /**
- * `execute`: it is the next one. `repeat`: it was executed or given up before. `early`: an earlier one is missing, and
- * its node proposes it again. `old`: it is of an earlier boot. `unbound`: its disk is not bound to its node.
- * Another copy of it may be executed if the disk is readmitted.
+ * What to do with a chosen proposal. Only `execute` runs it.
+ *
+ * - `execute`: the proposal is the next one of its node.
+ * - `repeat`: the proposal was executed or given up before.
+ * - `early`: an earlier proposal of its node is missing. The node proposes this one again.
+ * - `old`: the proposal comes from an earlier boot of its node.
+ * - `unbound`: the proposal's disk is not bound to its node. Another copy may be executed if the disk is readmitted.
  */
 export type Admission = 'execute' | 'repeat' | 'early' | 'old' | 'unbound';
 
@@ -33,7 +37,7 @@ export const admit = (
   if (boundStorage(configuration, nodeId) !== storageId) return 'unbound';
   let row = table.get(nodeId);
   if (row === undefined || row.storageId !== storageId || boot > row.boot) {
-    // Replaces the row even if this very proposal comes too early.
+    // A new disk or a later boot gets a new row, even if this proposal then turns out to be `early`.
     row = { storageId, boot, last: 0 };
     table.set(nodeId, row);
   }

@@ -4,19 +4,23 @@
  * is forgotten, so every replica forgets the same results at the same instance.
  */
 
-/** Results kept for each client. With no more requests than this under way, a client finds the result of each. */
+/**
+ * How many results are kept for each client. A client that has at most this many requests under way can get the result
+ * of each by repeating it.
+ */
 export const CLIENT_RESULTS = 64;
 /**
- * With more clients than this, the one that was silent longest drops out. The table is kept in memory and is part of
- * each checkpoint.
+ * The most clients in the table. Beyond that, the least recently active client is evicted. The limit exists because the
+ * table is kept in memory and is part of each checkpoint.
  */
 export const CLIENTS_MAX = 10_000;
 /**
- * Limit for all results together, which must fit into memory and into each checkpoint. Beyond it, the results of the
- * clients that were silent longest are dropped. The table still knows that there were results.
+ * The limit for the size of all results together, which must fit into memory and into each checkpoint. Beyond it, the
+ * results of the least recently active clients are dropped. The table still remembers that their requests were
+ * executed.
  */
 export const RESULTS_BYTES_MAX = 256 * 1024 * 1024;
-/** Results are dropped down to this size, so that not every request has to drop some. */
+/** Once the limit is exceeded, results are dropped down to this size, so that the next requests need not drop any. */
 const RESULTS_BYTES_LEFT = (7 / 8) * RESULTS_BYTES_MAX;
 
 const ITERATOR_RECORDS_MAX = 1_000;
@@ -27,7 +31,9 @@ const lastUseOf = (row: ClientRow | undefined): number =>
 export interface ClientResult<R = unknown> {
   /** The client's own number of the request. */
   readonly number: number;
-  /** The machine that the request was for. A request for another machine cannot have the same number. */
+  /**
+   * The state machine that the request was for. A client must not use the same number in a request for another machine.
+   */
   readonly smId: number;
   readonly instanceId: number;
   readonly batchIndex: number;
@@ -38,8 +44,9 @@ export interface ClientRequest {
   readonly clientId: string;
   readonly number: number;
   /**
-   * Only of a session: an instance before all its requests. The table does not take a session's repeat for a new request.
-   * Once it may have forgotten the session, all requests that it does not know are expired.
+   * Set only if the client is a session: an instance that precedes all requests of the session. With it, the table
+   * never mistakes a repeated request for a new one. If the table may have evicted the session since this instance,
+   * every request that it does not know is `expired`.
    */
   readonly openedAt?: number;
 }
@@ -53,7 +60,9 @@ export interface ClientRow<R = unknown> {
   readonly results: readonly ClientResult<R>[];
 }
 
-/** A row as a table holds it. Each request changes it in place, so a checkpoint gets a copy. */
+/**
+ * The mutable form of a row, as the table holds it. Each request changes the row in place, so a checkpoint gets a copy.
+ */
 export interface OpenRow<R> extends ClientRow<R> {
   forgottenUpTo: number;
   readonly results: ClientResult<R>[];
@@ -64,7 +73,10 @@ export const copyOfRow = <R, Row extends ClientRow<R>>(row: Row & ClientRow<R>):
   results: [...row.results],
 });
 
-/** Adds a result in the order of the numbers. It nearly always belongs at the end. */
+/**
+ * Inserts a result into the row, sorted by request number. The search starts at the end, where the result nearly always
+ * belongs.
+ */
 export const addResult = <R>({ results }: OpenRow<R>, result: ClientResult<R>): void => {
   let at = results.push(result) - 1;
   for (; at > 0 && results[at - 1]!.number >= result.number; at--) results[at] = results[at - 1]!;
@@ -78,7 +90,10 @@ export const forgetLowest = <R>(row: OpenRow<R>): R => {
   return result;
 };
 
-/** The first result; `expired` if it may have been executed and forgotten; undefined if the client has not used the number. */
+/**
+ * Returns the recorded result of the request with this number. Returns `expired` if the request may have been executed
+ * and forgotten, and undefined if the client has not used the number.
+ */
 export const findInRow = <R>(row: ClientRow<R>, number: number): ClientResult<R> | 'expired' | undefined => {
   const { results } = row;
   for (let at = results.length - 1; at >= 0 && results[at]!.number >= number; at--)
@@ -87,17 +102,21 @@ export const findInRow = <R>(row: ClientRow<R>, number: number): ClientResult<R>
 };
 
 /**
- * Returns a test for the requests of a batch, which are recorded only after all have run. Call it for each request in
- * order. It is true only if `find` would not find the request, even with those before it recorded.
+ * Returns a function that tells whether a request of a batch is certainly new. It is for callers that record the
+ * results only after the whole batch has run. Call the function for each request in order. It returns true only if
+ * `find` would not find the request even if the earlier requests of the batch were already recorded.
  */
 export let newInTurn: <R>(table: ClientTable<R>) => (request: ClientRequest) => boolean;
 
 export class ClientTable<R = unknown> {
-  /** In order of last use, the oldest first. */
+  /** The rows by client id, in order of last use, the oldest first. */
   readonly #rows = new Map<string, OpenRow<R | undefined>>();
   readonly #bytesOf: (result: R | undefined) => number;
   #bytes = 0;
-  /** It stands before the oldest row. A new iterator would first pass the places of all rows that were deleted. */
+  /**
+   * An iterator over `#rows` whose next item is the oldest row. It is kept between evictions, because a new iterator
+   * would first have to skip the slots of all deleted rows.
+   */
   #oldest: Iterator<ClientRow<R | undefined>, undefined> | undefined;
   #recordsSinceDrop = 0;
 
@@ -105,13 +124,17 @@ export class ClientTable<R = unknown> {
     this.#bytesOf = bytesOf;
   }
 
-  /** The first result; `expired` if it may have been executed and forgotten; undefined if it was never executed. */
+  /**
+   * Returns the recorded result of a request. Returns `expired` if the request may have been executed and forgotten,
+   * and undefined if it was never executed.
+   */
   find({ clientId, number, openedAt }: ClientRequest): ClientResult<R | undefined> | 'expired' | undefined {
     const row = this.#rows.get(clientId);
     const known = row && findInRow(row, number);
     if (known !== undefined || openedAt === undefined) return known;
     if (this.#rows.size < CLIENTS_MAX) return undefined;
-    // Every row that was dropped had its last use before the oldest row that is left.
+    // The session may have been evicted only if it was opened before the last use of the oldest remaining row, because
+    // every evicted row was last used before that.
     return openedAt < lastUseOf(this.#rows.values().next().value) ? 'expired' : undefined;
   }
 
@@ -126,25 +149,27 @@ export class ClientTable<R = unknown> {
     return (request) => {
       const { clientId, number, openedAt } = request;
       before++;
-      // Recording a number lets the table forget none that is higher.
+      // Require the numbers of a client to increase within the batch. Recording a lower number then cannot make the
+      // table forget a later request's number.
       if (number <= (lastNumbers.get(clientId) ?? -Infinity)) return false;
       lastNumbers.set(clientId, number);
       if (this.find(request) !== undefined) return false;
       if (this.#rows.size + before < CLIENTS_MAX || openedAt === undefined) return true;
-      // Each request before this one may take one row from the old end of the table.
+      // Recording each earlier request of the batch may evict one row, so allow for that many of the oldest rows being
+      // gone.
       for (; passed <= before; passed++) oldestUse = Math.max(oldestUse, lastUseOf(oldestFirst.next().value));
       return openedAt >= oldestUse;
     };
   }
 
-  /** What the table has of a client. The client's next request changes it. */
+  /** Returns the row of a client. It is not a copy, so the client's next request changes it. */
   rowOf(clientId: string): ClientRow<R | undefined> | undefined {
     return this.#rows.get(clientId);
   }
 
   /**
-   * Records the result of a request that was executed, and returns the row that has dropped out for it, if any. `earlier` is the
-   * row of this client, if that has dropped out before.
+   * Records the result of an executed request. Returns the row that was evicted to make room, if any. If this client
+   * was itself evicted before, pass its old row as `earlier`.
    */
   record(
     clientId: string,
@@ -162,7 +187,8 @@ export class ClientTable<R = unknown> {
     const silent =
       this.#rows.size > CLIENTS_MAX ? (this.#oldest ??= this.#rows.values()).next().value : undefined;
     this.#recordsSinceDrop = silent === undefined ? this.#recordsSinceDrop + 1 : 0;
-    // An iterator that is not used keeps each storage that the map has had since.
+    // Drop the iterator when it has not been used for a while. An idle iterator keeps alive every backing store that
+    // the Map has had since its last use.
     if (this.#recordsSinceDrop > ITERATOR_RECORDS_MAX) this.#oldest = undefined;
     if (silent !== undefined) {
       this.#bytes -= this.#bytesOfRow(silent);
@@ -189,12 +215,12 @@ export class ClientTable<R = unknown> {
     return this.#rows.size;
   }
 
-  /** Whether there were too many clients, and this one is not among those that are left. */
+  /** Whether this client may have been evicted: the table is full, and the client is not in it. */
   mayHaveForgotten({ clientId }: ClientRequest): boolean {
     return this.#rows.size >= CLIENTS_MAX && !this.#rows.has(clientId);
   }
 
-  /** In order of last use. The log decides this order, so equal tables give equal rows. */
+  /** Returns copies of all rows, in order of last use. The log decides this order, so equal tables give equal lists. */
   state(): ClientRow<R | undefined>[] {
     return Array.from(this.#rows.values(), copyOfRow);
   }

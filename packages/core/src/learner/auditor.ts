@@ -20,7 +20,8 @@ export class Auditor {
   }
 
   /**
-   * Compares a peer's checksum with the own one. Returns true if this replica is now known to be the one that differs.
+   * Compares a peer's checksum with this replica's checksum at the same instance. Returns true if this replica is now
+   * known to differ from a majority of the other voters.
    */
   compare(peer: number, instanceId: number, theirs: number): boolean {
     const { learner, differing } = this.#state;

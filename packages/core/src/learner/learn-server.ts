@@ -10,7 +10,7 @@ import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import type { LearnStream, ReplicaState } from '../state/state.ts';
 
-/** Instances in one read of the log. The bytes of a page are the real limit. */
+/** The most instances in one read of the log. In practice, `pageBytes` is the limit that matters. */
 const INSTANCES_PER_LOAD = 1000;
 
 export class LearnServer {
@@ -24,13 +24,19 @@ export class LearnServer {
     this.#options = options;
   }
 
-  /** The peer has everything below `from`. */
+  /**
+   * Answers an `AskForLearn`: records that the peer has all instances below `from`, and tells it which instances this
+   * replica can serve.
+   */
   askForLearn(peer: number, from: number): void {
     this.#note(peer, from);
     this.#tell(peer, from);
   }
 
-  /** The log was truncated. Peers that were being served deleted instances are told so. */
+  /**
+   * Handles a truncation of the log, which began at `before` until now. Reports the peers that need a checkpoint as a
+   * result, and ends the streams whose next instance was deleted.
+   */
   truncated(before: number): void {
     const { streams, asked, minChosen } = this.#state.learner;
     for (const [peer, from] of asked) {
@@ -44,8 +50,8 @@ export class LearnServer {
   }
 
   /**
-   * First instance that can be learned here. It is above any instance that is lost: a learner would wait for that one
-   * for ever.
+   * The first instance that this replica can serve to a peer. It is above any instance that was lost to damage, since a
+   * peer would wait for a lost instance for ever.
    */
   get #keptFrom(): number {
     return Math.max(this.#state.learner.minChosen, (this.#options.damage?.lostUpTo ?? 0) + 1);

@@ -22,9 +22,12 @@ export interface LearnerHooks {
   concluded(instanceId: number, ballot: Ballot, value: Uint8Array): void;
 }
 
-/** The first wait for a page, as a share of `retryMaxMs`. It is short, since another peer may have a better link. */
+/**
+ * The initial timeout for a page of the log, as a fraction of `retryMaxMs`. It is short, since another peer may have a
+ * better link.
+ */
 const FIRST_WAIT_SHARE = 1 / 4;
-/** The longest wait for a page, as a multiple of the first. */
+/** The longest timeout for a page of the log, as a multiple of the initial timeout. */
 const PATIENCE_MAX = 64;
 
 export class Learner {
@@ -77,7 +80,10 @@ export class Learner {
     }
   }
 
-  /** A peer knows everything up to `chosenUpTo`. If some of it is missing here, the learner asks for it at once. */
+  /**
+   * Records that a peer knows all chosen values up to `chosenUpTo`. If some of them are missing here, the learner asks
+   * for them at once.
+   */
   hear(peer: number, chosenUpTo: number): void {
     const { learner } = this.#state;
     if (chosenUpTo > (learner.heard.get(peer) ?? 0)) learner.heard.set(peer, chosenUpTo);
@@ -85,7 +91,10 @@ export class Learner {
     this.#askIfBehind(peer);
   }
 
-  /** Asks all live peers how far the group is, because no leader tells this node and it cannot become leader itself. */
+  /**
+   * Asks all live peers how far their logs go. A replica needs this when no leader tells it, and it cannot become
+   * leader itself.
+   */
   inquire(): void {
     const { learner, alive } = this.#state;
     for (const peer of alive) this.#out.send(peer, { kind: 'AskForLearn', from: learner.chosenUpTo + 1 });
@@ -97,12 +106,14 @@ export class Learner {
     learner.keptFrom.set(peer, message.minChosen);
     learner.known = Math.max(learner.known, message.chosenUpTo);
     const { ask } = learner;
-    // The peer may also truncate its log in the middle of a stream.
+    // Check whether the peer has deleted the next instance that is needed here. That can also happen in the middle of a
+    // stream.
     const isGone = message.minChosen > learner.chosenUpTo + 1;
     if (ask?.peer !== peer || (ask.phase !== 'asked' && !isGone)) return this.#askIfBehind(peer);
     learner.ask = undefined;
     if (isGone) return this.#askIfBehind(0);
-    // The peer has lost in a crash what it said it knew. Another one may have it.
+    // If the peer has nothing new after all, look for another peer. It may have lost in a crash the instances that it
+    // had reported.
     if (message.chosenUpTo <= learner.chosenUpTo) {
       if (peer === this.#followed) return this.#awaitFollowed();
       return this.#askIfBehind(0);
@@ -153,15 +164,16 @@ export class Learner {
     else this.#ask(other);
   }
 
-  /** A checkpoint has replaced what was missing. Continues from there. */
+  /** Resumes learning after a checkpoint was installed, from the checkpoint's instance on. */
   restored(): void {
     const { learner } = this.#state;
     learner.ask = undefined;
     learner.inquireMs = 0;
     if (learner.needsFrom !== 0) this.#needNot();
     this.advance();
-    // A peer that had no more than this may have the next instances by now, such as the sender of the checkpoint. It
-    // may even be the only one that has them. So forget how far these peers were, and ask them again.
+    // Forget the positions of the peers that were not beyond the checkpoint, so that they are asked again. Such a peer,
+    // for example the sender of the checkpoint, may have the next instances by now, and may even be the only one that
+    // has them.
     for (const [peer, upTo] of learner.heard) if (upTo <= learner.chosenUpTo) learner.heard.delete(peer);
     this.#askIfBehind(0);
   }
@@ -172,9 +184,11 @@ export class Learner {
     if (ask !== undefined && nowMs >= ask.deadlineMs && this.#links.isReceiving(ask.peer, 'SendLearnValue'))
       ask.deadlineMs = nowMs + this.#pageWaitMs;
     if (ask !== undefined && nowMs >= ask.deadlineMs) {
-      // The page may still be on its way, and each further request would have it sent once more.
+      // Double the timeout for the next page. The late page may still be on its way, and each further request would
+      // have it sent once more.
       if (ask.phase === 'confirmed') learner.patience = Math.min(2 * learner.patience, PATIENCE_MAX);
-      // The peer must say again what it has. Otherwise it might be asked for ever.
+      // Forget how far the silent peer was, until it reports that again. Otherwise the learner might keep asking it for
+      // ever.
       learner.heard.delete(ask.peer);
       this.retry(ask.peer);
     }
@@ -184,7 +198,8 @@ export class Learner {
     if (this.#waitsForFollowed) return this.#ask(this.#followed);
     const isFirst = learner.inquireMs <= this.#tuning.retryMinMs;
     this.inquire();
-    // Peers that did not answer the last inquiry cannot serve either.
+    // From the second inquiry on, ask for a checkpoint if all peers that are ahead have truncated the next instance.
+    // Peers that did not answer the last inquiry cannot serve the log either.
     if (!isFirst && this.#isCutOff) this.#need();
     this.#inquireLater();
   }
@@ -194,7 +209,10 @@ export class Learner {
     return this.#state.learner.patience * Math.max(retryMinMs, Math.ceil(FIRST_WAIT_SHARE * retryMaxMs));
   }
 
-  /** No peer can be asked for what is missing. If those that have it have truncated it, a checkpoint is needed. */
+  /**
+   * Handles the case that no peer can serve the missing instances. Asks for a checkpoint if the peers that are ahead
+   * have truncated them, and schedules another inquiry.
+   */
   #nobodyServes(): void {
     const { alive, learner } = this.#state;
     const haveAllSpoken = [...alive].every((peer) => learner.heard.has(peer));
@@ -226,7 +244,10 @@ export class Learner {
     learner.needsFrom = 0;
   }
 
-  /** Something is missing here, and no peer is known to have it. Asks all of them, at growing intervals. */
+  /**
+   * Schedules an inquiry to all live peers, at growing intervals, if instances are missing here and no peer is known to
+   * have them.
+   */
   #inquireLater(): void {
     const { learner, alive, nowMs } = this.#state;
     if (learner.known <= learner.chosenUpTo || learner.inquireAtMs !== Infinity) return;
@@ -236,7 +257,10 @@ export class Learner {
     learner.inquireAtMs = nowMs + learner.inquireMs;
   }
 
-  /** Nobody may have been up when this replica heard that it is behind, and it cannot count on hearing that again. */
+  /**
+   * Schedules an inquiry if instances are missing here. Perhaps no peer was up when this replica heard that it is
+   * behind, and it cannot count on being told again.
+   */
   peerUp(nodeId: number): void {
     this.#state.learner.keptFrom.delete(nodeId);
     this.#inquireLater();
@@ -251,7 +275,7 @@ export class Learner {
     else if (nodeId === this.#hooks.followed?.()) this.#askIfBehind(0);
   }
 
-  /** Whether a peer has said that it has more. */
+  /** Whether a peer has reported more chosen instances than this replica knows. */
   get isBehind(): boolean {
     const { heard, chosenUpTo } = this.#state.learner;
     for (const theirs of heard.values()) if (theirs > chosenUpTo) return true;
@@ -265,7 +289,8 @@ export class Learner {
 
   #askIfBehind(informer: number): void {
     const { learner } = this.#state;
-    // Nearly every message of a leader ends here: no peer is known to have more.
+    // Return if a request is under way, or if no peer is known to be ahead. Nearly every message of a leader takes this
+    // exit.
     if (learner.ask !== undefined || learner.known <= learner.chosenUpTo) return;
     if (this.#waitsForFollowed) {
       if (learner.inquireAtMs === Infinity || this.#canServe(this.#followed)) this.#ask(this.#followed);
@@ -277,7 +302,10 @@ export class Learner {
     else this.#ask(server);
   }
 
-  /** The preferred peer, while it is up and has not deleted what is needed; 0: none. */
+  /**
+   * The peer that the options prefer as a source of the log (`followNodeId`). It is 0 if there is none, if that peer is
+   * down, or if it has deleted the next instance needed here.
+   */
   get #followed(): number {
     const peer = this.#hooks.followed?.() ?? 0;
     return this.#state.alive.has(peer) && !this.#hasTruncated(peer) ? peer : 0;
@@ -290,13 +318,14 @@ export class Learner {
   }
 
   /**
-   * The preferred peer has not learned yet what the leader has told this replica. Asks it again at growing intervals,
-   * and then asks others.
+   * Waits for the preferred peer, which does not yet have the instances that the leader has announced to this replica.
+   * Asks that peer again at growing intervals, and finally asks other peers.
    */
   #awaitFollowed(): void {
     const { learner, nowMs } = this.#state;
     const { announceDelayMs, retryMinMs } = this.#tuning;
-    // Within the first interval, the leader tells it what this replica was told.
+    // Wait at least `announceDelayMs`, since within that time the leader announces the same instances to the preferred
+    // peer.
     learner.inquireMs = Math.min(Math.max(2 * learner.inquireMs, announceDelayMs, 1), retryMinMs);
     if (learner.inquireMs < retryMinMs) learner.inquireAtMs = nowMs + learner.inquireMs;
     else this.#askIfBehind(0);
@@ -323,7 +352,10 @@ export class Learner {
     );
   }
 
-  /** The preferred peer, or any other that has more. The leader only if no other can serve, since it has other work. */
+  /**
+   * Picks the peer to learn from, among those that can serve: the preferred peer if possible, or else any other. The
+   * leader is the last choice, since it has other work.
+   */
   #pickServer(exceptPeer: number): number | undefined {
     const { learner, leader } = this.#state;
     const servers = [...learner.heard.keys()]
@@ -344,13 +376,16 @@ export class Learner {
       return false;
     }
     if (acceptor.accepted.get(instanceId)?.chosen === true) return false;
-    // The promise is stored separately and stays as it is (rule 1, phxpaxos S2).
+    // Store the value without changing the promise, which is kept separately (rule 1, phxpaxos S2).
     const writeSeq = this.#out.record({ instanceId, ballot, chosen: true, value });
     acceptor.accepted.set(instanceId, { ballot, value, chosen: true, writeSeq });
     return true;
   }
 
-  /** Rule 6: only what is on this disk is executed. Returns the write that puts the value there. */
+  /**
+   * Writes a chosen value to the log, unless it is already held there, and returns the number of the write that stores
+   * it. Execution waits for that write (rule 6).
+   */
   #onDisk(instanceId: number, ballot: Ballot, value: Uint8Array, held: Acceptance | undefined): number {
     if (held !== undefined && sameBytes(held.value, value)) return held.writeSeq;
     return this.#out.record({ instanceId, ballot, chosen: true, value });

@@ -1,11 +1,11 @@
 /**
- * A log that no longer begins at instance 1. Either its beginning was deleted because a checkpoint covers it, or a
- * checkpoint of another node has replaced everything that was missing here. Neither changes the promise, or what is
- * accepted above (rule 1).
+ * Removes the beginning of the log. Either a checkpoint of this node covers the deleted instances, or a checkpoint of
+ * another node replaces the instances that were missing here. Neither case changes the promise, or the acceptances of
+ * later instances (rule 1).
  *
- * Phase 1 loses nothing by this, since only what is known to be chosen is deleted (L10). A candidate that asks for a
+ * Phase 1 stays safe, since only instances that are known to be chosen are deleted (L10). A candidate that asks for a
  * deleted instance is answered with `chosenUpTo` instead of a promise (rule 8). A candidate that finds a higher
- * `chosenUpTo` than its own learns first (rule 3).
+ * `chosenUpTo` than its own learns the missing instances first (rule 3).
  */
 
 import type { CheckpointBase, InstallVerdict } from '../protocol/checkpoint-base.ts';
@@ -18,7 +18,10 @@ import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaState } from '../state/state.ts';
 
 export interface TruncationHooks {
-  /** A configuration takes effect that was chosen at this ballot (rule 4). */
+  /**
+   * Puts the checkpoint's configuration in force. `ballot` is the ballot at which that configuration was chosen (rule
+   * 4).
+   */
   reconfigured(instanceId: number, configuration: Configuration, ballot: Ballot): void;
   stepDown(reason: string): void;
 }
@@ -59,7 +62,8 @@ export class Truncation {
     if (stopped !== undefined) return 'stopped';
     if (!this.#fits(base)) return 'unfit';
     if (instanceId <= learner.chosenUpTo) return 'known';
-    // Rule 5: what the checkpoint contains was chosen at other ballots.
+    // A leader or candidate must step down, because the instances in the checkpoint were chosen at other ballots (rule
+    // 5).
     if (proposer.role !== 'follower') this.#hooks.stepDown('installs a checkpoint');
     for (const id of acceptor.accepted.keys()) if (id <= instanceId) acceptor.accepted.delete(id);
     learner.chosenUpTo = instanceId;

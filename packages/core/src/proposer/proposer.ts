@@ -13,7 +13,7 @@ import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { ReplicaTuning } from '../protocol/replica-api.ts';
 import { resetProposer, type ReplicaState } from '../state/state.ts';
 
-/** What an answer led to. leader.ts acts on it. */
+/** The state of a campaign after a reply to a dry run or to a `Prepare`. leader.ts acts on this outcome. */
 export type Phase1Outcome = 'waiting' | 'quorum' | 'behind' | 'outbid';
 
 export class Proposer {
@@ -41,8 +41,9 @@ export class Proposer {
   }
 
   /**
-   * The candidate that waits for a large report from or to this node; 0: none. Its campaign goes on for as long as that takes,
-   * and no other begins, since that would only have the same values sent again.
+   * The id of the candidate to which a large `PrepareReply` is in transit, either from this node or to this node; 0 if
+   * there is none. That candidate's campaign goes on for as long as the transfer takes. This node starts no other
+   * campaign meanwhile, since that would only have the same values sent again.
    */
   get fetcher(): number {
     const { proposer, acceptor, alive } = this.#state;
@@ -80,8 +81,9 @@ export class Proposer {
   }
 
   /**
-   * Phase 1a. The own promise is on disk before any message with the new ballot leaves (rule 2). `token`: the ballot
-   * that was released in this node's favour; 0: none.
+   * Starts phase 1 at a new ballot. This node's own promise is on disk before any message with the new ballot leaves
+   * (rule 2). `token` is the ballot that the last leader released in favour of this node, or 0 if there was no
+   * handover.
    */
   prepare(token: Ballot = 0): void {
     const { proposer, acceptor, learner, nowMs } = this.#state;
@@ -97,8 +99,9 @@ export class Proposer {
   }
 
   /**
-   * After a change of configuration, a quorum of the new one must promise (rule 4). Earlier promises still count, so
-   * only missing ones are asked for. Returns whether a quorum has promised already.
+   * Gathers promises again after a change of configuration, since a quorum of the new configuration must have promised
+   * (rule 4). Earlier promises still count, so only the missing ones are requested. Returns true if a quorum has
+   * promised already.
    */
   regather(): boolean {
     const { proposer } = this.#state;
@@ -117,7 +120,8 @@ export class Proposer {
       this.hearBallot(message.promised);
       return message.promised > proposer.ballot && mayVote(configuration, from) ? 'outbid' : 'waiting';
     }
-    // A truncated log reports nothing for what was chosen long ago (rule 3).
+    // A candidate that is behind the acceptor must learn first. The acceptor's report leaves out the instances that it
+    // knows to be chosen, which it may even have truncated (rule 3).
     if (message.chosenUpTo > learner.chosenUpTo) return 'behind';
     return this.#takePromise(from, message);
   }
@@ -127,7 +131,10 @@ export class Proposer {
     proposer.highestSeen = Math.max(proposer.highestSeen, ballot);
   }
 
-  /** Repeats what this voter has not answered. A repeated `Prepare` is answered again. */
+  /**
+   * Sends the current `PrepareDryRun` or `Prepare` to this voter again, unless it has already promised. A voter answers
+   * a repeated `Prepare` like the first.
+   */
   repeat(nodeId: number): void {
     const { proposer, configuration } = this.#state;
     if (!votersOf(configuration).includes(nodeId)) return;
@@ -138,7 +145,7 @@ export class Proposer {
     }
   }
 
-  /** Phase 1a, to every voter whose promise is missing. */
+  /** Sends `Prepare` (phase 1a) to every voter whose promise is missing. */
   askForPromises(): void {
     const { proposer, configuration } = this.#state;
     const message: MessageMap['Prepare'] = { ballot: proposer.ballot, from: this.#openFrom() };
@@ -146,7 +153,10 @@ export class Proposer {
     for (const nodeId of missing) this.#prepareAt(nodeId, message);
   }
 
-  /** The token goes first, so that nobody refuses because of the ballot that was released. */
+  /**
+   * Sends `Prepare` to one voter. After a handover, `ReleasedTo` is sent first, so that the voter does not refuse for
+   * the sake of the old leader's ballot.
+   */
   #prepareAt(nodeId: number, message: MessageMap['Prepare']): void {
     const { token } = this.#state.proposer;
     if (token !== 0) this.#out.vote(nodeId, { kind: 'ReleasedTo', ballot: token });
@@ -155,7 +165,8 @@ export class Proposer {
 
   #takePromise(from: Speaker, message: MessageOf<'PrepareReply'>): Phase1Outcome {
     const { proposer, configuration } = this.#state;
-    // A promise that does not count must not be believed either: a wiped disk reports that nothing was accepted.
+    // Ignore both the promise and the report of a disk that may not vote. A wiped disk would falsely report that
+    // nothing was accepted.
     if (!mayVote(configuration, from)) return 'waiting';
     const known = proposer.promises.get(from.nodeId);
     const taken = known?.storageId === from.storageId ? known.next : this.#openFrom();
@@ -166,7 +177,8 @@ export class Proposer {
     for (const reported of message.accepted) this.#takeReport(reported);
     const next = message.next === 0 ? 0 : Math.max(message.next, due);
     proposer.promises.set(from.nodeId, { storageId: from.storageId, next });
-    // A report may have many pages. The campaign lasts as long as they keep arriving.
+    // Extend the campaign's deadline. A report may have many pages, and the campaign lasts as long as they keep
+    // arriving.
     if (proposer.role === 'preparing')
       proposer.campaignDeadlineMs = this.#state.nowMs + this.#tuning.campaignTimeoutMs;
     if (next !== 0) this.#out.send(from.nodeId, { kind: 'Prepare', ballot: proposer.ballot, from: next });
@@ -174,7 +186,8 @@ export class Proposer {
   }
 
   /**
-   * Rule 3: for each instance, the value of the highest ballot. A value that is known to be chosen outranks all others.
+   * Merges one reported acceptance into `recovered`, which keeps the value of the highest ballot for each instance
+   * (rule 3). A value that is known to be chosen outranks all others.
    */
   #takeReport(reported: Reported): void {
     const { proposer, learner } = this.#state;
@@ -196,7 +209,8 @@ export class Proposer {
   }
 
   /**
-   * The first open instance. When promises are asked for, nothing was proposed above `chosenUpTo` at this ballot yet.
+   * Returns the first instance that a `Prepare` must cover. After a change of configuration that is `chosenUpTo + 1`,
+   * since nothing above `chosenUpTo` has been proposed at this ballot when promises are requested.
    */
   #openFrom(): number {
     const { proposer, learner } = this.#state;

@@ -15,12 +15,18 @@ import type { Flight, ReplicaState, Told } from '../state/state.ts';
 import { Thrifty } from './thrifty.ts';
 
 export interface ReplicationHooks {
-  /** Whether this member must be told who leads until it has fortified the leader (acceptor/lease.ts). */
+  /**
+   * Whether the leader still waits for this member's `Fortified`. If so, it keeps telling the member who leads
+   * (acceptor/lease.ts).
+   */
   isAwaited?(nodeId: number): boolean;
 }
 
 const NOT_TOLD: Told = { sent: 0, acked: 0 };
-/** More bytes than this may take long on a narrow link. */
+/**
+ * With more bytes than this in flight, an `Accept` may take long on a slow link, so a member that has not heard of this
+ * leader is first sent the ballot alone.
+ */
 const SMALL_BYTES_MAX = 16 * 1024;
 
 export class Replication {
@@ -44,8 +50,9 @@ export class Replication {
   }
 
   /**
-   * Makes an `Accept` of proposed values, and returns the live voters that the caller must send it to. The others get it
-   * from here, later or with what they are owed.
+   * Builds the `Accept` for newly proposed values, and returns it with the live voters to which the caller must send
+   * it. This class itself serves the deferred voters, either later, or now together with the instances that were held
+   * back from them.
    */
   propose(entries: readonly InstanceValue[]): { message: MessageOf<'Accept'>; to: readonly number[] } {
     const { configuration, alive, proposer } = this.#state;
@@ -66,21 +73,24 @@ export class Replication {
     return { message, to };
   }
 
-  /** A voter has accepted an instance in flight. */
+  /** Handles a voter's acceptance of an instance in flight, which may change which voters are deferred. */
   accepted(nodeId: number, flight: Flight): void {
     if (this.#thrifty.accepted(nodeId, flight)) this.regroup();
   }
 
   /**
-   * Call when the configuration, the set of live nodes, or the ranking of the voters has changed. Sends what is owed
-   * first, so that a voter that is needed from now on lacks nothing.
+   * Recomputes which voters are deferred. Call this when the configuration, the set of live nodes, or the ranking of
+   * the voters has changed. It first sends the instances that were held back, so that a voter that is needed from now
+   * on lacks nothing.
    */
   regroup(): void {
     this.#sendOwed();
     this.#thrifty.regroup();
   }
 
-  /** An instance was chosen. */
+  /**
+   * Resets the retransmission timer, and updates the usual time for a decision. Call this when an instance was chosen.
+   */
   progressed(): void {
     this.#thrifty.chose();
     this.#repeatIn(this.#options.tuning.retryMinMs);
@@ -112,8 +122,9 @@ export class Replication {
   }
 
   /**
-   * Does what `announce` would do right after `propose`. Voters know what is chosen from what was proposed, or will when
-   * they are sent what they are owed. So nobody is left to be told, unless there are learners or somebody waits.
+   * A cheaper form of `announce`, for use right after `propose`. The `Accept` tells the voters what is chosen, either
+   * now or when the deferred voters get it. So a full `announce` is only needed if the group has learners, or if a
+   * member waits for the news.
    */
   announceWithProposal(): void {
     const { proposer, configuration } = this.#state;
@@ -123,13 +134,13 @@ export class Replication {
   }
 
   /**
-   * A member asks to learn the log.
+   * Reacts to a member's `AskForLearn`.
    *
-   * If it lacks nothing, it asks because it follows no leader. It may have seen this node as down, which this node need
-   * not notice, or it may not have known this node's new disk yet. So it is told who leads.
+   * If the member lacks nothing, it asks because it follows no leader, so the leader tells it who leads. The member may
+   * have seen this node as down without this node noticing, or it may not have known this node's new disk yet.
    *
-   * If it is a voter, it may lack only what it is owed, or what it has accepted without knowing that it is chosen. So
-   * that is sent first.
+   * If the member is a voter, it may lack only the instances that were held back from it, or the news that instances
+   * which it has accepted are chosen. So the leader sends those first.
    */
   asked(nodeId: number, from: number): void {
     const { proposer, learner, configuration } = this.#state;
@@ -176,8 +187,9 @@ export class Replication {
   }
 
   /**
-   * Whether this member knows everything that is chosen, except for up to three windows: what it may be owed, as much
-   * that is on its way to it, and as much that was in flight when that was sent.
+   * Whether this member has acknowledged all chosen instances, except for at most three windows. A healthy member can
+   * lag that far: one window may be held back from it, one may be on its way to it, and one was still in flight when
+   * that message was sent.
    */
   isCaughtUp(nodeId: number): boolean {
     const { windowInstances } = this.#options.tuning;
@@ -191,7 +203,10 @@ export class Replication {
     return this.#announced(nodeId).acked >= learner.chosenUpTo;
   }
 
-  /** Nothing was in flight, so the interval between repetitions starts from its minimum. */
+  /**
+   * Restarts the timers when a proposal enters an empty window. The retransmission interval starts again from its
+   * minimum.
+   */
   #began(): void {
     this.#thrifty.began();
     this.#repeatIn(this.#options.tuning.retryMinMs);
@@ -220,7 +235,7 @@ export class Replication {
     return this.#state.proposer.announced.get(nodeId) ?? NOT_TOLD;
   }
 
-  /** The entry of this member, for writing. It is created if missing. */
+  /** Returns the mutable record of what this member was told, and creates the record if it is missing. */
   #announcedTo(nodeId: number): Told {
     const { announced } = this.#state.proposer;
     let told = announced.get(nodeId);
@@ -238,7 +253,7 @@ export class Replication {
     if (entries.length > 0) this.#sendAccept(nodeId, this.#accept(entries));
   }
 
-  /** Sends what is owed to all deferred voters. */
+  /** Sends the instances that were held back to all live deferred voters, in one `Accept`. */
   #sendOwed(): void {
     if (!this.#thrifty.owes) return;
     const message = this.#accept(this.#thrifty.take());
@@ -247,7 +262,10 @@ export class Replication {
     }
   }
 
-  /** Returns the same message if nothing is owed, so that it is encoded only once. */
+  /**
+   * Returns the `Accept` for the deferred voters: the instances that were held back, followed by those of `message`. If
+   * none were held back, it returns `message` itself, so that the message is encoded only once.
+   */
   #withOwed(message: MessageOf<'Accept'>): MessageOf<'Accept'> {
     const owed = this.#thrifty.take();
     return owed.length === 0 ? message : { ...message, entries: [...owed, ...message.entries] };
@@ -263,7 +281,10 @@ export class Replication {
     return { kind: 'Accept', ballot: this.#state.proposer.ballot, entries, chosenUpTo, checksum };
   }
 
-  /** Sends what is owed first. Otherwise the voter would ask to learn instances that are only late. */
+  /**
+   * Sends `ProposerSendSuccess` to a member. A deferred voter first gets the instances that were held back, since it
+   * would otherwise ask to learn them.
+   */
   #sendSuccess(nodeId: number): void {
     if (this.#thrifty.has(nodeId)) this.#sendOwed();
     const { chosenUpTo, checksum } = this.#state.learner;
@@ -273,8 +294,9 @@ export class Replication {
   }
 
   /**
-   * Says only who leads. Whatever says more must follow the values that are under way, and meanwhile the member would
-   * campaign, and would not fortify this leader.
+   * Sends a `ProposerSendSuccess` that only says who leads, with `chosenUpTo` 0, so that it may overtake large values.
+   * A message that says what is chosen must queue behind the values that are under way. While it waited, the member
+   * would campaign, and would not fortify this leader.
    */
   #sendBallot(nodeId: number): void {
     const { ballot } = this.#state.proposer;

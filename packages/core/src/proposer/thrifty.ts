@@ -1,13 +1,14 @@
 /**
- * Thrifty replication (docs/internals/protocol.md, "Deferred voters"). The leader sends everything at once to just
- * enough voters for a quorum, and these decide it. The other live voters are owed it, and receive what has gathered in
- * one `Accept`, every ten times `announceDelayMs`. By then most of it is chosen, and the same message says so. So they
- * store, conclude and execute it with one write. (A proposal goes to "some set of acceptors": Paxos Made Simple,
- * section 2.2. There Is More Consensus in Egalitarian Parliaments, 2013, calls this "thrifty".)
+ * Thrifty replication (docs/internals/protocol.md, "Deferred voters"). The leader sends each proposal at once to just
+ * enough voters for a quorum. These are the needed voters. The other live voters are deferred: the leader collects the
+ * instances that it owes them, and sends these in one `Accept`, at intervals of ten times `announceDelayMs`. By then
+ * most of the instances are chosen, and the same message says so. So a deferred voter stores, concludes and executes
+ * them with one write. (A proposal goes to "some set of acceptors": Paxos Made Simple, section 2.2. There Is More
+ * Consensus in Egalitarian Parliaments, 2013, calls this "thrifty".)
  *
  * Safety does not depend on this, since an `Accept` may be late or lost at any time. If a needed voter falls silent,
- * the others are sent what is undecided much sooner. All deferred voters are sent the same entries at the same time, so
- * there is one list of what they are owed.
+ * the deferred voters are sent the undecided instances much sooner. All deferred voters are sent the same entries at
+ * the same time, so there is one list of what they are owed.
  */
 
 import { appended, NONE } from '../util/lists.ts';
@@ -20,22 +21,30 @@ import type { Flight, ReplicaState } from '../state/state.ts';
 /** The interval between two messages to deferred voters, in units of `announceDelayMs`. */
 const PERIOD = 10;
 /**
- * The most bytes that are held back. Larger amounts cost by the byte, not by the message. Sent at the end of a period,
- * they would keep a voter busy for so long that needed voters on the same processors have to wait.
+ * The most bytes that are held back from deferred voters. Batching gains little beyond this size, where the cost
+ * depends on the bytes and not on the number of messages. A larger batch would also keep a voter busy for so long that
+ * needed voters on the same processors have to wait.
  */
 const OWED_BYTES_MAX = 256 * 1024;
 /**
- * A needed voter counts as silent if a choice takes this many times as long as usual, and at least `announceDelayMs`.
+ * A needed voter counts as silent if choosing an instance takes this many times as long as usual, and at least
+ * `announceDelayMs`.
  */
 const PATIENCE = 4;
-/** Weight of the last wait in the average of what is usual. */
+/** The weight of the latest sample in `usualMs`, the moving average of the time until an instance is chosen. */
 const LAST_SHARE = 1 / 8;
 
-/** A deferred voter changes places with a needed one after it was quicker this many times in a row. */
+/** A deferred voter swaps places with a needed voter after it has answered first this many times in a row. */
 const OVERTAKEN_MAX = 16;
-/** How many times it counts if a voter was quicker although it was sent the instance later. */
+/**
+ * If a deferred voter answers first although it was sent the instance later, that counts this many times towards
+ * `OVERTAKEN_MAX`.
+ */
 const OVERTAKEN_LATE = 4;
-/** A group that rarely proposes on a busy node sends every so many instances to all voters, to see who is quicker. */
+/**
+ * A group that rarely proposes on a busy node sends one in this many instances to all voters at once, to find out which
+ * voters are quicker.
+ */
 const PROBE_INSTANCES = 16;
 
 export class Thrifty {
@@ -47,7 +56,10 @@ export class Thrifty {
     this.#options = options;
   }
 
-  /** A leader that has only raised its ballot still knows which voters are quick. Any other starts without ranks. */
+  /**
+   * Picks the deferred voters when this node begins to lead. The ranks of the voters are reset, unless the leader has
+   * only raised its ballot and so still knows which voters are quick.
+   */
   lead(): void {
     const { reign, trailing } = this.#state.proposer;
     if (reign === 0) trailing.ranks.clear();
@@ -80,13 +92,16 @@ export class Thrifty {
     return this.#state.proposer.trailing.voters.includes(nodeId);
   }
 
-  /** Nothing was in flight before the present proposals. */
+  /** Starts timing the wait for the next chosen instance. Call this when a proposal enters an empty window. */
   began(): void {
     const { proposer, nowMs } = this.#state;
     proposer.trailing.waitsSinceMs = nowMs;
   }
 
-  /** An instance was chosen. If several are chosen in one turn, only the first one says how long it took. */
+  /**
+   * Updates the average time until an instance is chosen. If several instances are chosen in one turn, only the first
+   * gives a sample.
+   */
   chose(): void {
     const { proposer, nowMs } = this.#state;
     const { trailing } = proposer;
@@ -96,10 +111,13 @@ export class Thrifty {
   }
 
   /**
-   * Adds proposals to what is owed, and returns true; or returns false if they must be sent at once. That is the case
-   * if the period is over (but see `#joinsOtherGroups`), if one of them is a change of configuration (nothing follows
-   * it until it is concluded), if a deferred voter made one of them and waits for it, or if the list would exceed a
-   * window or `OWED_BYTES_MAX`.
+   * Holds these proposals back from the deferred voters and returns true, or returns false if they must be sent at
+   * once. They must be sent at once if:
+   *
+   * - the period is over (but see `#joinsOtherGroups`);
+   * - one of them is a change of configuration, since nothing follows a change until it is concluded;
+   * - a deferred voter made one of them, and so waits for it;
+   * - the list of owed instances would exceed a window or `OWED_BYTES_MAX`.
    */
   defer(entries: readonly InstanceValue[]): boolean {
     const { proposer, nowMs } = this.#state;
@@ -123,7 +141,7 @@ export class Thrifty {
     return true;
   }
 
-  /** Returns what is owed, which is sent now. */
+  /** Removes and returns the instances that were held back, and begins a new period. The caller must send them now. */
   take(): readonly InstanceValue[] {
     const { trailing } = this.#state.proposer;
     const { owed } = trailing;
@@ -138,7 +156,10 @@ export class Thrifty {
     return this.#state.proposer.trailing.owed.length > 0;
   }
 
-  /** Whether to send what is owed now: its time has come, a deferred voter waits, or the window drains. */
+  /**
+   * Whether the instances that were held back must be sent now: their time has come, a deferred voter waits for them,
+   * or the window drains for a handover.
+   */
   get isDue(): boolean {
     const { proposer, nowMs } = this.#state;
     const { trailing, askers, transferTo } = proposer;
@@ -150,7 +171,10 @@ export class Thrifty {
     return this.owes ? this.#dueMs : Infinity;
   }
 
-  /** Sooner if some of what is owed is not chosen yet, and a needed voter seems to be silent. */
+  /**
+   * When the instances that were held back must be sent. That is the end of the period, or sooner if some of them are
+   * not chosen yet and a needed voter seems to be silent.
+   */
   get #dueMs(): number {
     const { proposer, learner } = this.#state;
     const { owed, dueMs, waitsSinceMs, usualMs } = proposer.trailing;
@@ -160,8 +184,9 @@ export class Thrifty {
   }
 
   /**
-   * A voter has accepted an instance. The needed voters should be the quicker ones; the order of the answers shows that
-   * without a clock. Returns whether two voters have changed places.
+   * Handles a voter's acceptance of an instance, and swaps a deferred voter with a needed one if it keeps answering
+   * first. The needed voters should be the quicker ones, and the order of the answers shows that without a clock.
+   * Returns whether two voters were swapped.
    */
   accepted(nodeId: number, { acks, isLate }: Flight): boolean {
     const { trailing } = this.#state.proposer;
@@ -185,21 +210,25 @@ export class Thrifty {
     return PERIOD * this.#options.tuning.announceDelayMs;
   }
 
-  /** All groups of a node use the same times, so their messages share a payload. */
+  /**
+   * Sets the next time for sending to the deferred voters. It is a multiple of the period, so that all groups of a node
+   * send at the same moment and their messages share a payload.
+   */
   #beginPeriod(): void {
     const { proposer, nowMs } = this.#state;
     proposer.trailing.dueMs = (Math.floor(nowMs / this.#periodMs) + 1) * this.#periodMs;
   }
 
   /**
-   * Whether to hold back the first proposals after a pause. On an idle node there is nothing to gain. But a load that is
-   * spread over many groups consists of such proposals only, and the deferred voters would write each one by itself.
+   * Whether to hold back the first proposals after a pause, too, which is done if the node has recently written for any
+   * group. On an idle node there is nothing to gain. But if a load is spread over many groups, every proposal follows a
+   * pause in its group, and the deferred voters would need a separate write for each.
    */
   #joinsOtherGroups(entries: readonly InstanceValue[]): boolean {
     const { proposer, learner, nowMs } = this.#state;
     const { wroteAtMs = -Infinity } = this.#options.activity ?? {};
     if (this.owes || nowMs - wroteAtMs >= this.#periodMs || proposer.trailing.overtaken > 0) return false;
-    // The first instances of a reign tell the others who the master is.
+    // Do not hold back a new leader's first instances, since they tell the other nodes who the master is.
     if (proposer.readyAt === 0 || proposer.readyAt > learner.chosenUpTo) return false;
     return entries.every(({ instanceId }) => instanceId % PROBE_INSTANCES !== 0);
   }
@@ -211,7 +240,7 @@ export class Thrifty {
     return flight.origins.some((origin) => this.has(origin));
   }
 
-  /** A needed voter that has not accepted it yet; 0: none. */
+  /** Returns a needed voter that is not among `acks`, or 0 if all needed voters have accepted. */
   #awaited(acks: ReadonlySet<number>): number {
     const { configuration, alive } = this.#state;
     for (const nodeId of votersOf(configuration)) {
@@ -222,8 +251,8 @@ export class Thrifty {
   }
 
   /**
-   * The voters with the lowest ranks are needed. By default these are the ones whose ids follow the leader's id, in a
-   * ring, so that leaders on different nodes rely on different followers.
+   * Returns the rank of a voter. The voters with the lowest ranks form the quorum. By default these are the voters
+   * whose ids follow the leader's id, in a ring, so that leaders on different nodes rely on different followers.
    */
   #rank(nodeId: number): number {
     const { ranks } = this.#state.proposer.trailing;

@@ -10,7 +10,7 @@ export const makeBallot = (round: number, nodeId: number): Ballot => round * NOD
 export const ballotNode = (ballot: Ballot): number => ballot % NODES;
 export const ballotRound = (ballot: Ballot): number => Math.floor(ballot / NODES);
 
-/** The ballot of `nodeId` in the first round after those of `ballots`. */
+/** Returns a ballot of `nodeId` whose round is one higher than the highest round among `ballots`. */
 export const ballotAbove = (nodeId: number, ...ballots: readonly Ballot[]): Ballot =>
   makeBallot(ballotRound(Math.max(0, ...ballots)) + 1, nodeId);
 

@@ -10,7 +10,7 @@ export interface CheckpointBase extends ConcludedConfiguration {
 }
 
 /**
- * `known`: this replica already has everything in the checkpoint. `unfit`: the checkpoint is of another incarnation of
- * the group, or contradicts itself.
+ * The outcome of installing a checkpoint. `known`: this replica already has everything in the checkpoint. `unfit`: the
+ * checkpoint belongs to another incarnation of the group, or contradicts itself.
  */
 export type InstallVerdict = 'installed' | 'known' | 'unfit' | 'stopped';

@@ -1,6 +1,6 @@
 /**
- * The steady-state step of many groups in one message between two nodes (steady-state.ts). For each group, it says what
- * an `Accept` or an `AcceptReply` for the group's next instance would say.
+ * Messages that combine the `Accept`s, or the `AcceptReply`s, of many groups into one message between two nodes. The
+ * fast path of a stable leader uses them (steady-state.ts). Each element covers the next instance of one group.
  */
 
 import type { Ballot } from './ballot.ts';
@@ -10,7 +10,7 @@ import type { MessageOf } from './messages.ts';
 export interface Vote {
   readonly instanceId: number;
   readonly ballot: Ballot;
-  /** The chained checksum of all instances before it. They are all chosen. */
+  /** The chained checksum of all instances before `instanceId`. Those instances are all chosen. */
   readonly checksum: number;
 }
 
@@ -20,7 +20,7 @@ export interface NextInstance extends Vote {
 }
 
 export interface CoalescedMessageMap {
-  /** The sender leads these groups. */
+  /** Proposes the next instance of several groups, all of which the sender leads. */
   CoalescedAccept: { readonly proposals: readonly GroupProposal[] };
   /** The sender has accepted these instances. `proposer` is the storageId of the leader, as in an `AcceptReply`. */
   CoalescedAcceptReply: { readonly proposer: string; readonly votes: readonly GroupVote[] };
@@ -32,20 +32,20 @@ export type CoalescedMessageOf<K extends CoalescedMessageKind> = {
 } & CoalescedMessageMap[K];
 export type CoalescedMessage = { [K in CoalescedMessageKind]: CoalescedMessageOf<K> }[CoalescedMessageKind];
 
-/** The vote of a group. */
+/** A vote, together with the group that it belongs to. */
 export interface GroupVote {
   readonly groupIdx: number;
   readonly gid: number;
   readonly step: Vote;
 }
 
-/** The proposal of a group. */
+/** A proposal, together with the group that it belongs to. */
 export interface GroupProposal extends GroupVote {
   readonly life: number;
   readonly step: NextInstance;
 }
 
-/** The proposal as a message of its group. */
+/** Converts a proposal from a `CoalescedAccept` into the equivalent ordinary `Accept`. */
 export const acceptOf = ({ ballot, instanceId, value, checksum }: NextInstance): MessageOf<'Accept'> => ({
   kind: 'Accept',
   ballot,
@@ -54,7 +54,7 @@ export const acceptOf = ({ ballot, instanceId, value, checksum }: NextInstance):
   checksum,
 });
 
-/** The vote as a message of its group. */
+/** Converts a vote from a `CoalescedAcceptReply` into the equivalent ordinary `AcceptReply`. */
 export const acceptReplyOf = (
   { ballot, instanceId, checksum }: Vote,
   proposer: string,

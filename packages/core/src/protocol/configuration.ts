@@ -28,27 +28,31 @@ export interface Configuration {
   /** Identifies this incarnation of the group and its current generation; 0 before instance 1. */
   readonly gid: number;
   /**
-   * Which incarnation of its index the group is, as told by the node that starts it. Absent: the first incarnation,
-   * which the options define. It is on disk before the group is bootstrapped and has a gid, so that the files are never
-   * taken for those of another incarnation.
+   * The incarnation number of the group. A group index can be used again after its group was destroyed, and this number
+   * tells the uses apart. The node that starts the replica supplies it. It is absent for the first incarnation, which
+   * the options define. The number is on disk before the group is bootstrapped and has a gid, so that the group's files
+   * are never mistaken for the files of another incarnation.
    */
   readonly life?: number;
   /**
-   * The number of groups that were bootstrapped with the cluster, as told by the node that bootstrapped group 0. Only
-   * group 0 has this field. If it is absent, only group 0 was bootstrapped. A node that is a member of none of the
-   * other groups would not know of them otherwise.
+   * The number of groups that were bootstrapped together with the cluster, according to the node that bootstrapped
+   * group 0. Only group 0 has this field. If it is absent, only group 0 was bootstrapped. Without this field, a node
+   * that is a member of group 0 alone would not know that the other groups exist.
    */
   readonly initialGroups?: number;
   /**
-   * The disks of the voters, as group 0 had them on record when this group was created at run time. A majority of the
-   * voters bootstraps the group, with these disks. The field exists only before instance 1. Without it, the bootstrap takes
-   * all voters.
+   * For a group that was created at run time: the disks that group 0 had on record for its voters at that moment. A
+   * majority of these disks is enough to bootstrap the group. The field exists only before instance 1. If it is absent,
+   * the bootstrap needs the votes of all voters.
    */
   readonly founders?: readonly Speaker[];
   /** The instance that made this configuration; 0 for the initial one. */
   readonly version: number;
   readonly members: readonly Member[];
-  /** The members of the old side, while a joint change is under way. Quorums of both sides are needed. */
+  /**
+   * The old members, while a joint change is under way. A decision then needs a quorum of the old members and a quorum
+   * of the new `members`. Each of the two lists is called a side.
+   */
   readonly outgoing?: readonly Member[];
   /**
    * Disks that have lost their binding, in the order in which they lost it. They are not bound again, unless a
@@ -62,12 +66,12 @@ export interface Configuration {
 }
 
 /**
- * A generation that ended when the group had lost its quorum for good. The repair continued the same group under
- * another gid.
+ * A former generation of the group. It ended when the group had lost its quorum for good, and an offline repair
+ * continued the group under another gid.
  */
 export interface FormerEra {
   readonly gid: number;
-  /** Everything that was chosen in that generation up to this instance is still the same. */
+  /** Up to this instance, the repair certainly kept every value that was chosen in the former generation. */
   readonly certainUpTo: number;
   /** The instance that ended the generation: the change of configuration made by the repair. */
   readonly upTo: number;
@@ -85,8 +89,8 @@ export interface ConcludedConfiguration {
   readonly configuration: Configuration;
   readonly ballot: Ballot;
   /**
-   * The configuration from which this replica takes part (`StoredReplica.joinsAt`). Only its own meta row has this,
-   * until it has got there.
+   * The first configuration in which this replica takes part (`StoredReplica.joinsAt`). The field is only stored in the
+   * replica's own meta row, and only until the replica has reached that configuration.
    */
   readonly joinsAt?: Version;
 }
@@ -94,13 +98,16 @@ export interface ConcludedConfiguration {
 /** Names one configuration of a group. */
 export type Version = Pick<Configuration, 'gid' | 'version'>;
 
-/** Whether the configuration is this one or a later one. A repair may continue from an earlier instance. */
+/**
+ * Whether `configuration` is the given version or a later one. Any later generation counts as later, whatever its
+ * version number, because a repair may continue the log from an earlier instance.
+ */
 export const hasReached = (configuration: Configuration, { gid, version }: Version): boolean =>
   configuration.gid === gid
     ? configuration.version >= version
     : formerGenerationsOf(configuration).some((generation) => generation.gid === gid);
 
-/** Whether a former disk of one configuration is none in a later one. */
+/** Whether `later` has readmitted a disk that the first configuration lists among its `formerDisks`. */
 export const hasReadmitted = ({ formerDisks = [] }: Configuration, later: Configuration): boolean =>
   formerDisks.some((disk) => later.formerDisks?.includes(disk) !== true);
 
@@ -117,7 +124,9 @@ export interface ConfigurationChange {
    * do not know this field, the change has no effect.
    */
   readonly readmits?: string;
-  /** Marks the change as an offline repair. Only that repair writes it into a log, and no node proposes it. */
+  /**
+   * Marks the change as an offline repair. The repair writes such a change directly into the log; no node proposes it.
+   */
   readonly repair?: Repair;
 }
 
@@ -138,7 +147,7 @@ export const isInitial = (configuration: Configuration): boolean => configuratio
 export const memberOf = ({ members, outgoing }: Configuration, nodeId: number): Member | undefined =>
   memberAmong(members, nodeId) ?? (outgoing === undefined ? undefined : memberAmong(outgoing, nodeId));
 
-/** Called for every message of every group, so it avoids a closure. */
+/** Finds a member by its node id. It uses a loop and no closure, because it runs for every message of every group. */
 const memberAmong = (members: readonly Member[], nodeId: number): Member | undefined => {
   for (const member of members) if (member.nodeId === nodeId) return member;
   return undefined;
@@ -148,7 +157,10 @@ const memberAmong = (members: readonly Member[], nodeId: number): Member | undef
 export const boundStorage = (configuration: Configuration, nodeId: number): string =>
   memberOf(configuration, nodeId)?.storageId ?? '';
 
-/** The disk with which a node may bootstrap the group; '': none; undefined: any, since no disks are on record. */
+/**
+ * Returns the disk with which a node may bootstrap the group. Returns '' if `founders` has no disk for the node, and
+ * undefined if there are no `founders`, in which case any disk may be used.
+ */
 export const bootstrapStorage = ({ founders }: Configuration, nodeId: number): string | undefined =>
   founders && (founders.find((disk) => disk.nodeId === nodeId)?.storageId ?? '');
 
@@ -181,15 +193,18 @@ const idsOfBoth = once(({ members, outgoing = [] }: Configuration) => [
 export const membersOf = (configuration: Configuration): readonly number[] =>
   configuration.outgoing === undefined ? idsOf(configuration.members) : idsOfBoth(configuration);
 
-/** A node has only one disk, so both sides of a joint configuration must bind it to the same one. */
+/**
+ * Whether both sides of a joint configuration bind each node to the same disk. They must, since a node has only one
+ * disk.
+ */
 const sidesAgree = (members: readonly Member[], outgoing: readonly Member[] = []): boolean =>
   outgoing.every((old) =>
     members.every((member) => member.nodeId !== old.nodeId || member.storageId === old.storageId),
   );
 
 /**
- * Whether a side has a voter and names no node twice. Without a voter there is no quorum, and the group could never
- * change again.
+ * Whether a list of members is a valid side of a configuration: it has a voter, and names no node twice. Without a
+ * voter there is no quorum, and the group could never change again.
  */
 const isSide = (members: readonly Member[]): boolean =>
   voterIds(members).length > 0 && new Set(members.map(({ nodeId }) => nodeId)).size === members.length;
@@ -235,7 +250,10 @@ export const applyChange = (
   };
 };
 
-/** A repair needs a gid that was never used. An old gid would let in again the nodes that it has shut out. */
+/**
+ * Whether a repair may start a new generation: the group must be bootstrapped, and the repair's gid must never have
+ * been used. Reusing an old gid would let the nodes back in that an earlier repair has shut out.
+ */
 const startsGeneration = (current: Configuration, { gid }: Repair): boolean =>
   !isInitial(current) &&
   gid !== current.gid &&
@@ -271,8 +289,8 @@ export const configurationAfter = (
 export const encodeChange = (change: ConfigurationChange): Uint8Array => toBytes(change);
 
 /**
- * Decodes a change of configuration. Returns undefined if the bytes are not one. Such an entry has no effect, on any
- * replica.
+ * Decodes a change of configuration. Returns undefined if the bytes are not a valid change. Every replica ignores such
+ * a log entry.
  */
 export const decodeChange = (bytes: Uint8Array): ConfigurationChange | undefined => {
   const change = fromBytes(bytes) as Partial<ConfigurationChange> | undefined;
@@ -300,13 +318,14 @@ export const decodeConcluded = (bytes: Uint8Array): ConcludedConfiguration | und
   };
 };
 
-/** The lists of members in use, by their JSON text. */
+/** The cache of `shared`: lists of members, keyed by their JSON text. */
 const known = new Map<string, readonly Member[]>();
 const KNOWN_MAX = 64;
 
 /**
- * Most groups of a process have the same members, and every message of every group reads them. Sharing one list keeps
- * it in the processor's cache, and what is derived from it (`once`) is computed once.
+ * Interns a list of members: returns the cached list with the same content, if there is one. Most groups of a process
+ * have the same members, and every message of every group reads them. A single shared list stays in the processor's
+ * cache, and the values that `once` derives from it are computed only once.
  */
 const shared = (members: readonly Member[]): readonly Member[] => {
   const text = JSON.stringify(members);
@@ -336,8 +355,9 @@ const areMembers = (members: unknown): members is readonly Member[] =>
   );
 
 /**
- * JSON in ASCII. The core has no text encoder, and configurations are small and rarely written. Equal values have equal
- * bytes on every node, because the id of a checkpoint depends on them.
+ * Encodes a value as JSON with sorted keys, in ASCII. ASCII is used because the core has no text encoder, and
+ * configurations are small and rarely written. Equal values must give equal bytes on every node, because the id of a
+ * checkpoint depends on these bytes.
  */
 const toBytes = (value: unknown): Uint8Array => {
   const text = JSON.stringify(value, inOrder).replace(
@@ -354,8 +374,8 @@ const inOrder = (_key: string, value: unknown): unknown =>
     : Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 
 /**
- * The deepest nesting of JSON that is accepted, since anything deeper could not be encoded again. It repeats the limit
- * of `parseJson` in sm-base, of which the core takes only types.
+ * The deepest nesting of JSON that `fromBytes` accepts, since anything deeper could not be encoded again. This copies
+ * the limit of `parseJson` in sm-base, because the core imports only types from that package.
  */
 const DEPTH_MAX = 32;
 
@@ -364,7 +384,10 @@ const isDeeper = (value: unknown, levels: number): boolean =>
   value !== null &&
   (levels === 0 || Object.values(value).some((each) => isDeeper(each, levels - 1)));
 
-/** Few enough to be the arguments of one call. */
+/**
+ * How many bytes `fromBytes` converts at a time. Each byte is an argument of one call, and the number of arguments is
+ * limited.
+ */
 const SLICE_BYTES = 4_096;
 
 const fromBytes = (bytes: Uint8Array): unknown => {

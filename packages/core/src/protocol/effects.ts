@@ -8,14 +8,17 @@ import type { Ballot } from './ballot.ts';
 import type { Configuration } from './configuration.ts';
 import type { Message } from './messages.ts';
 
-/** Writes are numbered per replica, from 1. `after` names the write that must be durable first; 0: none. */
+/**
+ * The number of a write. Each replica numbers its writes from 1. The `after` field of an effect names the write that
+ * must be durable before the effect is performed, or is 0 if the effect need not wait.
+ */
 export type WriteSeq = number;
 
 export interface Write {
   readonly seq: WriteSeq;
   readonly meta?: GroupMeta;
   readonly records: readonly LogRecord[];
-  /** Delete all records below this instance, in the same commit. Comes with `meta`. */
+  /** If set, the driver must delete all records below this instance in the same commit. `meta` is then set, too. */
   readonly deleteBelow?: number;
 }
 
@@ -23,7 +26,10 @@ export interface Send {
   readonly to: number;
   readonly gid: number;
   readonly message: Message;
-  /** The message must not leave before this write is durable. Messages to the own node return through `receive`. */
+  /**
+   * The message must not be sent before this write is durable. The driver passes a message that is addressed to this
+   * node itself to `receive`.
+   */
   readonly after: WriteSeq;
 }
 
@@ -73,7 +79,9 @@ export interface ReplicaEventMap {
     readonly theirs: number;
     readonly peer: number;
   };
-  /** `gid`: the gid in the message; 0 if its sender did not know one. */
+  /**
+   * The replica has refused a message. `gid` is the gid in that message, or 0 if its sender did not know the gid yet.
+   */
   messageRejected: {
     readonly peer: number;
     readonly message: string;
@@ -81,8 +89,8 @@ export interface ReplicaEventMap {
     readonly reason: string;
   };
   /**
-   * All live peers that have the instances from `from` on, which this replica needs, have truncated them. Repeated at
-   * growing intervals.
+   * This replica needs the instances from `from` on, but every live peer that is further ahead has truncated them. The
+   * event is repeated at growing intervals.
    */
   needsCheckpoint: { readonly from: number };
   /** The checkpoint is no longer needed: a peer can serve the log after all, or no live peer is known to have more. */
@@ -96,9 +104,14 @@ export type ReplicaEvent = {
 }[ReplicaEventKind];
 
 export interface Effects {
-  /** Persist this, in order of `seq`, before anything that depends on it. */
+  /**
+   * The driver must persist this write, in the order of `seq`, before it performs any effect that depends on the write.
+   */
   readonly write: Write | undefined;
-  /** Load the machines, then execute from there on. Chosen instances up to this one are no longer executed. */
+  /**
+   * Set if a checkpoint was installed. The driver must load the state machines from it, and continue execution after
+   * its instance. Chosen instances that the checkpoint covers must not be executed any more.
+   */
   readonly installed?: InstalledCheckpoint;
   readonly sends: readonly Send[];
   /** Chosen values in the order of instances. They may be executed once the write `chosenAfter` is durable (rule 6). */

@@ -2,17 +2,22 @@
  * The generations of a group. If a group has lost its quorum for good, an offline repair lets it continue under a new
  * gid. Messages with the old gid are refused from then on, which fences the nodes that were given up.
  *
- * There is one exception, because otherwise no node could ever join again: a node that learns the log from its
- * beginning passes through all generations. It is served as long as everything it holds was certainly chosen before the
- * repair. A node that holds more may have seen what only the lost nodes had chosen, and is refused. Each page is sent
- * with the gid that its reader has at that point: that of the configuration of the page's first instance (rule 4: each
- * instance has one configuration, and so one gid).
+ * There is one exception, because otherwise no node could ever join again. A node that learns the log from its
+ * beginning passes through all generations, and so uses their old gids. Peers serve such a node as long as everything
+ * that it holds was certainly chosen before the repair. A node that holds more may have seen values that only the lost
+ * nodes had chosen, and is refused.
+ *
+ * Each page of the log is sent with the gid that the learning node has at that point. That is the gid in the
+ * configuration of the page's first instance (rule 4: each instance has one configuration, and so one gid).
  */
 
 import type { Configuration } from './configuration.ts';
 import type { Message } from './messages.ts';
 
-/** Begins the plan of a repair of snapshots or copies. Their originals may still run. */
+/**
+ * The prefix of `FormerEra.plan` for a repair of folders that were restored from snapshots or copies. The original
+ * nodes may still be running after such a repair.
+ */
 export const RESTORED_PLAN = 'r';
 
 /** The gid under which instance `instanceId` was proposed. */
@@ -20,8 +25,8 @@ export const gidAt = ({ gid, formerEras = [] }: Configuration, instanceId: numbe
   formerEras.find((generation) => instanceId <= generation.upTo)?.gid ?? gid;
 
 /**
- * Whether a repair has decided the last instances up to this one again. A state as of this instance may then contain
- * either the repaired log or what the lost nodes had chosen, and nothing tells which.
+ * Whether this instance lies in the range that a repair has decided again. A state as of such an instance is ambiguous:
+ * it may result from the repaired log or from the values that the lost nodes had chosen, and nothing tells which.
  */
 export const isDecidedAnew = ({ formerEras = [] }: Configuration, instanceId: number): boolean =>
   formerEras.some(({ certainUpTo, upTo }) => instanceId > certainUpTo && instanceId < upTo);

@@ -1,6 +1,7 @@
 /**
- * What a replica knows of the links to its peers, so that it does not take a slow message for a lost one. This is wiring between
- * the core and the engine, and so no public member of `ReplicaOptions`.
+ * What a replica knows about the network links to its peers, so that it does not mistake a slow message for a lost one.
+ * The links are not part of the public `ReplicaOptions`, because they are internal wiring between the core and the
+ * engine.
  */
 
 import type { ReplicaOptions } from './replica-api.ts';
@@ -14,7 +15,7 @@ export interface GroupLinks {
   isCongested(nodeId: number): boolean;
   /** Whether large messages of this group and kind are on their way to that node. */
   isSending(nodeId: number, kind: WithValues): boolean;
-  /** Whether they are on their way from that node. */
+  /** Whether large messages of this group and kind are on their way from that node. */
   isReceiving(nodeId: number, kind: WithValues): boolean;
 }
 
@@ -31,6 +32,9 @@ export const NO_LINKS: GroupLinks = {
 
 export const linksOf = ({ links = NO_LINKS }: LinkedOptions): GroupLinks => links;
 
-/** `waitMs`, unless an answer that takes so many round trips cannot be there by then. */
+/**
+ * Returns how long to wait for an answer that needs `roundTrips` round trips. That is `waitMs`, or, on slow links, the
+ * time for those round trips plus half a round trip.
+ */
 export const answerMs = ({ roundTripMs }: GroupLinks, waitMs: number, roundTrips = 1): number =>
   Math.max(waitMs, Math.floor((roundTrips + 1 / 2) * roundTripMs));

@@ -1,7 +1,7 @@
 /**
- * How a node asks another one for chosen values that are damaged on its own disk. Replicas never see these messages,
- * and nothing is learned, accepted or promised by them. An answer must match the checksum that the damaged row still
- * has of its value.
+ * The messages with which a node fetches from a peer the chosen values that are damaged on its own disk. Replicas never
+ * see these messages, so they cause no learning, acceptance or promise. A fetched value must match the checksum that is
+ * still stored in the damaged row.
  */
 
 import type { Ballot } from './ballot.ts';
@@ -26,11 +26,11 @@ export interface RowMessageMap {
     readonly groupIdx: number;
     readonly life: number;
     readonly gid: number;
-    /** As in the request. */
+    /** The `from` of the `AskForRows` that this message answers. */
     readonly from: number;
     /** The sender has no instance below this one. */
     readonly minChosen: number;
-    /** In order, beginning with `from`. Empty: the sender has none of them. */
+    /** The values in order of instance, beginning with `from`. The list is empty if the sender has none of them. */
     readonly entries: readonly InstanceValue[];
   };
 }

@@ -26,8 +26,9 @@ export interface ReplicaTuning {
   /** How long a batch may wait for more proposals, ms; 0: not at all. */
   readonly batchDelayMs: number;
   /**
-   * How soon members that do not wait for it are told what is chosen, if no `Accept` tells them before, ms. Voters that
-   * are not needed for a quorum receive proposals every ten times this interval. 0: everything is sent at once.
+   * The longest delay before the leader announces newly chosen instances to members that are not waiting for them, ms.
+   * Often an `Accept` carries the news sooner. Voters that are not needed for a quorum receive their proposals in
+   * batches, at ten times this interval. With 0, everything is sent at once.
    */
   readonly announceDelayMs: number;
   /** Bytes of proposals that may wait at the leader, beyond its window, before it refuses forwarded ones. */
@@ -41,7 +42,10 @@ export interface ReplicaTuning {
    * An `Accept` that is further ahead of `chosenUpTo` than this is ignored. Bounds the memory of a replica that lags.
    */
   readonly acceptAheadInstances: number;
-  /** The same for the size of the accepted values, beyond the first `windowInstances`. Default: no limit. */
+  /**
+   * Limits the total size of the values that are accepted but not concluded. The first `windowInstances` instances are
+   * accepted regardless. Default: no limit.
+   */
   readonly acceptAheadBytes?: number;
   /** Bytes of one page of a `PrepareReply` or `SendLearnValue`. A page holds at least one value, whatever its size. */
   readonly pageBytes: number;
@@ -64,8 +68,8 @@ export interface ReplicaOptions {
   readonly initialGroups?: number;
   readonly tuning: ReplicaTuning;
   /**
-   * Cuts a batch only when nothing is in flight and everything chosen is executed. Machines with `beforePropose` need
-   * that.
+   * If true, the leader makes a new batch only when no instance is in flight and every chosen instance is executed.
+   * State machines with `beforePropose` need this.
    */
   readonly drainBeforePropose: boolean;
   /**
@@ -74,24 +78,31 @@ export interface ReplicaOptions {
   readonly followNodeId?: number;
   /** The settings of leases. Without them, the replica uses no leases. */
   readonly lease?: LeaseOptions;
-  /** How many commits the disk has under way at once. Absent: one. May change. */
+  /** How many commits the disk can have under way at once. Default: 1. The driver may change the value at any time. */
   readonly disk?: { readonly commitsAtOnce?: number };
-  /** How much longer phase 1 may take, because the disks of voters are slow, ms. Absent: 0. May change. */
+  /**
+   * Extra time for phase 1 while the disks of voters are slow, ms. Default: 0. The driver may change the value at any
+   * time.
+   */
   readonly slowDisks?: { readonly electionDelayMs: number };
-  /** When this node last began to write for any of its groups, on the clock of `nowMs`. Absent: never. May change. */
+  /**
+   * When this node last began a write for any of its groups, on the clock of `nowMs`. Default: never. The driver may
+   * change the value at any time.
+   */
   readonly activity?: { readonly wroteAtMs: number };
   /**
-   * The last instance that is damaged in the log and that no peer has any more; 0 or absent: there is none. May change.
+   * The last instance that is damaged in this log and that no peer has any more. It is 0 or absent if there is none.
+   * The driver may change the value at any time.
    */
   readonly damage?: { readonly lostUpTo: number };
   /**
-   * The time for a new value. While `next` returns undefined, the leader proposes nothing new; call `tick` when that may
-   * have changed. Absent: the `wallMs` of the turn.
+   * Supplies the timestamp for each new value. While `next` returns undefined, the leader proposes nothing new, and the
+   * driver must call `tick` when a timestamp may be available again. Default: the `wallMs` of the turn.
    */
   readonly timestamps?: { next(): number | undefined };
   /**
-   * Whether the node has room for this instance, which is beyond the window. With it, the replica's accepted values would
-   * have so many bytes. Absent: only `acceptAheadBytes` limits them.
+   * Asks the node whether it has room to accept an instance beyond the window. `bytes` is the total size that the
+   * replica's accepted values would then have. Without a budget, only `acceptAheadBytes` limits that size.
    */
   readonly budget?: { admits(instanceId: number, bytes: number): boolean };
   readonly ports: ReplicaPorts;
@@ -101,7 +112,10 @@ export interface LeaseOptions {
   readonly support: SupportTable;
   /** Whether a leader with a lease gives read indexes without asking a quorum. */
   readonly reads: boolean;
-  /** Support is not counted for longer than this, ms. It can only shorten a lease. May change. */
+  /**
+   * The leader relies on a peer's support for at most this long after the heartbeat that earned it, ms. The cap can
+   * only shorten a lease. The driver may change the value at any time.
+   */
   capMs: number;
 }
 
@@ -116,12 +130,15 @@ export interface ReplicaPorts {
   /** Extends a chained checksum by a value. Returns an unsigned 32-bit number. */
   chain(checksum: number, value: Uint8Array): number;
   /**
-   * What a leader proposes in its first instance after all recovered ones, instead of a no-op. `reign` is the ballot at
-   * which it began to lead without a break. The proposal is pending at no node, so no node can forward or repeat it. A
-   * later leader that recovers it proposes the same bytes.
+   * Returns the proposal that a new leader puts into its first instance after the recovered ones, instead of a no-op.
+   * `reign` is the ballot at which the leader's unbroken term began. The proposal is not among any node's pending
+   * proposals, so no node can forward or repeat it. A later leader that recovers the instance proposes the same bytes.
    */
   reignValue?(ballot: Ballot, reign: Ballot): ProposalRequest;
-  /** What the first instance holds after the members, if anything. It is no node's proposal either. */
+  /**
+   * Returns a proposal to put into instance 1 after the initial members, if any. Like `reignValue`, it is not among any
+   * node's pending proposals.
+   */
   bootstrapEntry?(): ProposalRequest | undefined;
 }
 
@@ -153,27 +170,30 @@ export interface ReplicaView {
   readonly votes: boolean;
   /** Whether this disk is bound to this node in the configuration. If not, its proposals are never executed. */
   readonly bound: boolean;
-  /** Whether the configuration is still from before this replica's time (`StoredReplica.joinsAt`). */
+  /** Whether the replica is still learning the part of the log from before it was added (`StoredReplica.joinsAt`). */
   readonly isJoining: boolean;
   readonly stopped: string | undefined;
   /** Node of the last known leader; 0: none, or it has released its ballot. */
   readonly lastLeader: number;
   /** Whether a peer is known to have more of the log. */
   readonly isBehind: boolean;
-  /** The next instance, if all live peers that know it have truncated it, so that a checkpoint is needed; else 0. */
+  /**
+   * The first missing instance, if all live peers that are further ahead have truncated it, so that this replica needs
+   * a checkpoint. Otherwise 0.
+   */
   readonly needsFrom: number;
   /** Live peers that need instances which are truncated here. They need a checkpoint. */
   readonly stranded: readonly number[];
   /** The node that this leader is handing over to; 0: none. */
   readonly transferTo: number;
-  /** The next numbers that this replica will use. */
+  /** The numbers that this replica will give to its next proposal and its next request. */
   readonly numbers: Numbers;
 }
 
 /**
- * Where a replica starts to number its proposals and requests. If a group was removed from a node and has returned, the
- * process has had several replicas of it. What the log or a late answer says about an earlier one must not be taken for
- * the present one.
+ * The numbers at which a replica starts to count its proposals and requests. If a group was removed from a node and has
+ * returned, one process has had several replicas of the group. Each continues the numbers of the last, so that a log
+ * entry or a late answer for an earlier replica is not mistaken for one of its own.
  */
 export interface Numbers {
   readonly seq: number;
@@ -187,27 +207,37 @@ export interface StoredReplica {
   /** The group had a log on a disk that this one replaces, so this replica must not take part in bootstrapping the group. */
   readonly hadLog?: boolean;
   /**
-   * The configuration from which a replica takes part that starts empty in a bootstrapped group. It has the replica as a
-   * member. Earlier configurations may bind this same disk for a replica that was deleted, with its promises. So the
-   * new replica takes no part before it has got there.
+   * For a replica that starts empty in a group that is already bootstrapped: the first configuration in which it takes
+   * part, and which has it as a member. Earlier configurations may bind this same disk, but they mean a replica that
+   * was since deleted together with its promises. So the new replica takes no part until it has learned the log up to
+   * this configuration.
    */
   readonly joinsAt?: Version;
-  /** Where the last replica of the group in this process has ended; absent: there was none. */
+  /**
+   * The numbers at which the previous replica of the group in this process stopped counting. Absent if there was none.
+   */
   readonly numbers?: Numbers;
 }
 
-/** A leader has proposed the next instance. */
+/**
+ * The result of `ReplicaSteps.propose`: the instance that the leader has proposed, and what the driver must do for it.
+ */
 export interface Proposed {
   readonly next: NextInstance;
-  /** The voters to send it to. The others receive it from the effects, now or later. */
+  /**
+   * The voters to which the driver must send `next`. The other voters get it through ordinary `sends`, now or later.
+   */
   readonly to: readonly number[];
-  /** Includes the write of the own vote. Call `count` when it is durable. */
+  /**
+   * The effects to perform. They include the write of the leader's own vote. Call `count` when that write is durable.
+   */
   readonly effects: Effects;
 }
 
 /**
- * The steady-state step of a settled group (steady-state.ts). Each method returns undefined if it leaves the step to
- * the replica's other inputs. Then use those at once. Otherwise, perform its effects at once.
+ * The fast path for a group with a stable leader (steady-state.ts). A method returns undefined if the fast path does
+ * not apply, and the driver must then use the replica's ordinary inputs at once. Otherwise the driver must perform the
+ * returned effects at once.
  */
 export interface ReplicaSteps {
   /** Proposes the next instance, with a value of at most `bytesMax`. Call this in place of `take`. */
@@ -219,10 +249,13 @@ export interface ReplicaSteps {
   accept(from: Speaker, gid: number, next: NextInstance): Effects | undefined;
   /**
    * Counts the votes of these voters. Call this in place of `receive` with the `AcceptReply` of each voter. Only the
-   * last vote may decide something. Returns `NO_EFFECTS` if it does not.
+   * last of the votes may complete a quorum. Returns `NO_EFFECTS` if the votes decide nothing.
    */
   count(voters: readonly Speaker[], gid: number, vote: Vote): Effects | undefined;
-  /** The deadline of what a leader's step has begun. Takes less time than that of the replica. */
+  /**
+   * When to call `tick` after a leader's step on the fast path. It is cheaper to compute than
+   * `ReplicaInputs.deadlineMs`.
+   */
   readonly deadlineMs: number;
 }
 
@@ -230,26 +263,33 @@ export interface ReplicaInputs {
   readonly steps: ReplicaSteps;
   /** Call this first in each turn, with the monotonic clock and the wall clock. */
   clock(nowMs: number, wallMs: number): void;
-  /** Returns whether there may be something to take. Most votes have no effects. */
+  /** Handles a message. Returns whether `take` may have effects to return, which is not the case for most votes. */
   receive(from: Speaker, message: Message, gid: number): boolean;
   /** Adds proposals that must share an instance. Returns the seq of the first; the others follow it. */
   propose(requests: readonly ProposalRequest[]): number;
-  /** Whether an own proposal still waits in this replica: it is neither in an instance nor on its way to the leader. */
+  /**
+   * Whether a proposal of this node still waits in this replica: it is neither in an instance nor on its way to the
+   * leader.
+   */
   isQueued(seq: number): boolean;
-  /** The caller no longer waits for a proposal. Returns whether it was ever sent. If not, it never will. */
+  /**
+   * Tells the replica that the caller no longer waits for a proposal. Returns whether the proposal was ever sent, or is
+   * already settled. A proposal that is `never-sent` will not be sent later either.
+   */
   giveUp(seq: number): 'never-sent' | 'sent' | 'settled';
   /**
-   * Everything up to `upTo` is executed. `own` lists own proposals that execution has met: `done` were executed or
-   * skipped for good, `early` came too early. Returns whether there may be something to take.
+   * Reports that all instances up to `upTo` are executed. `own` lists the seqs of this node's proposals in them. Those
+   * in `done` were executed or skipped for good. Those in `early` were chosen before an earlier proposal of this node,
+   * and must be proposed again. Returns whether `take` may have effects to return.
    */
   executed(
     upTo: number,
     own: { readonly done: readonly number[]; readonly early: readonly number[] },
   ): boolean;
   /**
-   * Starts a dry run, if the replica knows no leader. It asks its peers for what it has missed instead if it may not
-   * vote (as far as it knows), or if `mayStand` is false: a quorum would need voters that still support the last
-   * leader.
+   * Starts an election with a dry run, if the replica knows no leader. In two cases the replica only asks its peers for
+   * the log that it has missed: if it may not vote, as far as it knows, and if `mayStand` is false. The driver passes
+   * false if a quorum would need voters that still support the last leader.
    */
   campaign(mayStand?: boolean): void;
   /**
@@ -258,7 +298,7 @@ export interface ReplicaInputs {
    */
   peerUp(nodeId: number, storageId: string): void;
   peerDown(nodeId: number): void;
-  /** The support that this peer gives to this node has a new epoch, or has expired. */
+  /** Reports that this peer's support for this node has expired, or has begun a new epoch. */
   supportChanged(nodeId: number): void;
   /** Asks for a read index. The answer is in `Effects.reads`, under the returned id. */
   read(): number;
@@ -282,7 +322,9 @@ export interface ReplicaInputs {
    * durable.
    */
   install(checkpoint: CheckpointBase): InstallVerdict;
-  /** How far each live peer has the log, as far as known here. Do not truncate above that without need. */
+  /**
+   * Returns the last instance that each live peer is known to have. Avoid truncating the log beyond these positions.
+   */
   peersAt(): Map<number, number>;
   /** Stops voting and leading for good, because storage failed, the log diverged, or an invariant is broken. */
   stop(reason: string): void;
@@ -302,14 +344,20 @@ export interface ReplicaInputs {
   laggards(): number[];
   /** Cancels a transfer that has not been made yet. */
   keepLeading(): void;
-  /** Whether no other node can get a value chosen now, at a reading of the clock taken just now. */
+  /**
+   * Whether this node holds the lease, so that no other node can get a value chosen. `readingMs` must be a fresh
+   * reading of the clock.
+   */
   holdsLease(readingMs: number): boolean;
   /**
    * Whether this leader and the members that fortified it are a quorum of this configuration. If not, a change to it
    * would end the lease, and is proposed only if it is forced.
    */
   fortifiersCover(configuration: Configuration, readingMs: number): boolean;
-  /** The read index that the lease guarantees, at a reading of the clock taken just now; 0: no lease, or not ready. */
+  /**
+   * Returns the read index that the lease guarantees, or 0 if this node has no lease or is not ready to serve reads.
+   * `readingMs` must be a fresh reading of the clock.
+   */
   leaseIndex(readingMs: number): number;
   /** Repeats unanswered messages, and ends what has taken too long. Call this when `deadlineMs` has passed. */
   tick(): void;
@@ -317,8 +365,8 @@ export interface ReplicaInputs {
   readonly deadlineMs: number;
   readonly view: ReplicaView;
   /**
-   * Returns the effects of this turn. `readClock` reads the clock at that moment; it is called only if a read may be
-   * served by the lease. Without it, no read is.
+   * Returns the effects of this turn. `readClock` must return a fresh reading of the clock. It is called only if the
+   * lease could serve a waiting read. Without `readClock`, the lease serves no reads.
    */
   take(readClock?: () => number): Effects;
 }

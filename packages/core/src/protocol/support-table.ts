@@ -1,6 +1,7 @@
 /**
- * The support between this node and its peers, as a replica reads it (docs/internals/protocol.md, "Leases"). All groups
- * of the node share one table. Its epochs advance before any group acts on the change.
+ * The support between this node and its peers, as a replica reads it (docs/internals/protocol.md, "Leases"). Support is
+ * a time-limited promise that a node gives in answer to a heartbeat, and an epoch is an unbroken period of support. All
+ * groups of the node share one table, which is updated before any group acts on a change.
  */
 
 import type { Speaker } from './messages.ts';
@@ -27,6 +28,9 @@ export interface SupportTable {
   /** The epoch at which this node supports the peer with this disk; 0: it does not support it. */
   granted(peer: Speaker): number;
   held(nodeId: number): HeldSupport | undefined;
-  /** After a start, this node is bound until then to the owner of its durable promise. */
+  /**
+   * Until this time after a start, the node refuses every candidate except the owner of the promise on its disk,
+   * because it may have supported that node before the restart.
+   */
   readonly restartUntilMs: number;
 }

@@ -1,7 +1,7 @@
 /**
- * Brings proposals to the leader (`SendNewValue`): own ones to the node that leads, and those of other nodes into the
- * own queue. What may have been lost on the way is handed over again. The leader takes the proposals of each node in
- * order.
+ * Brings proposals to the leader. A follower forwards its proposals in a `SendNewValue`, and sends them again if they
+ * may have been lost. The leader puts its own and the forwarded proposals into its queue, and keeps the proposals of
+ * each node in order.
  */
 
 import type { Ballot } from '../protocol/ballot.ts';
@@ -40,8 +40,9 @@ export class Forwarding {
   }
 
   /**
-   * Runs at the end of a turn: hands own proposals to the leader. Waits until this disk is bound. Before that,
-   * execution would skip them for good, and those behind them would seem to come too early.
+   * Hands this node's pending proposals to the leader, at the end of a turn. It does nothing until the configuration
+   * binds this disk. Before that, execution would skip the proposals for good, and the node's later proposals would
+   * seem to come too early.
    */
   handOver(isBound: boolean): void {
     const { leader, proposer, alive, session } = this.#state;
@@ -51,7 +52,8 @@ export class Forwarding {
     if (proposer.role === 'leader') this.#handToSelf(proposer.ballot);
     else if (leader.nodeId !== 0 && alive.has(leader.nodeId))
       this.#handToLeader(leader.nodeId, leader.ballot);
-    // 1 is not a valid ballot, so what was handed to a relay is handed over again to the next leader.
+    // Without a leader, use the relay. Pass 1, which is no valid ballot, so that these proposals are handed over again
+    // to the next leader.
     else if (this.#relay.via !== 0) this.#handToLeader(this.#relay.via, 1);
   }
 
@@ -67,7 +69,8 @@ export class Forwarding {
   }
 
   /**
-   * Hands everything forwarded over again when the first proposal has waited for a while. They are executed in order.
+   * Forwards all pending proposals again if the oldest has made no progress within the timeout. Only the oldest is
+   * watched, since proposals are executed in order.
    */
   tick(): void {
     const { session, nowMs, proposer } = this.#state;
@@ -101,7 +104,8 @@ export class Forwarding {
       if (to === 0) return answer('not-leader', 0);
       return this.#out.send(to, { kind: 'SendNewValue', ...message, origin: from.nodeId });
     }
-    // Relayed proposals say themselves which disk made them. If it is not the one bound, execution skips them.
+    // Find the disk that made the proposals. For relayed proposals, trust the disk that they name, since execution
+    // skips them if that disk is not bound to their node.
     const disk = origin === 0 ? from.storageId : message.units[0]?.[0]?.storageId;
     for (const unit of message.units) {
       const isTheirs = unit.every(
@@ -111,15 +115,17 @@ export class Forwarding {
       const verdict = this.#pipeline.enqueue(unit, 0);
       if (verdict === 'full') return answer('full', unit[0]?.seq ?? 0);
       if (typeof verdict === 'object') {
-        // Report each gap once. Everything behind the gap arrives out of order, and each answer has all of it sent
-        // again. If this answer or its result is lost, the node's own retry makes up for it.
+        // Report each gap only once. Every message behind the gap is out of order too, and each report makes the node
+        // send all of them again. If this report or the resent proposals are lost, the node's own retry makes up for
+        // it.
         if (proposer.gapsTold.get(by) === verdict.gap) return;
         proposer.gapsTold.set(by, verdict.gap);
         return answer('gap', verdict.gap);
       }
       if (verdict !== 'taken') continue;
       proposer.gapsTold.delete(by);
-      // The relay must be told at once what is chosen, because the node behind it learns it from there.
+      // Tell the relay at once when these proposals are chosen, because the node that made them learns the result from
+      // the relay.
       if (origin !== 0) proposer.askers.add(from.nodeId);
     }
   }
@@ -182,7 +188,10 @@ export class Forwarding {
     if (this.#state.session.retryAtMs === Infinity) this.#watchFor(this.#options.tuning.retryMinMs);
   }
 
-  /** A proposal takes two round trips, one to the leader and one to a quorum, and is written there and here. */
+  /**
+   * Schedules the next check whether the oldest pending proposal has made progress. The timeout allows for two round
+   * trips, one to the leader and one to a quorum, and for two disk writes, one there and one here.
+   */
   #watchFor(delayMs: number): void {
     const { session, nowMs } = this.#state;
     session.watchedSeq = this.#pending.floor;

@@ -1,7 +1,7 @@
 /**
- * A way to a leader that this node cannot reach, through a peer that follows it. It is one hop long, and serves
- * proposals (`SendNewValue`) and read indexes (`AskForReadIndex`). If the links are A-B-C and A leads, C must still be
- * able to work.
+ * Lets this node use a leader that it cannot reach, through a peer that follows the leader. For example, if only the
+ * links A-B and B-C work and A leads, then C relays through B. A relay is one hop long, and carries proposals
+ * (`SendNewValue`) and requests for read indexes (`AskForReadIndex`).
  *
  * A node without a leader hears from its peers whom they follow. It only uses a peer that has named a leader, so that
  * proposals do not count as sent although nobody could have taken them. A relayed message names its origin and is never
@@ -17,7 +17,10 @@ export class Relay {
     this.#state = state;
   }
 
-  /** A peer says whom it follows; 0: nobody. It does so whenever this node asks around, as it does without a leader. */
+  /**
+   * Makes a peer the relay if this node has no leader and the peer follows a third node. `followed` is the peer's
+   * leader, or 0. Peers report it in their answers to the inquiries and dry runs of a node without a leader.
+   */
   heard(peer: number, followed: number, self: number): void {
     const { relay, leader } = this.#state;
     const isWay = leader.nodeId === 0 && followed !== 0 && followed !== self && followed !== peer;
@@ -32,7 +35,10 @@ export class Relay {
     return isNeeded && alive.has(relay.via) ? relay.via : 0;
   }
 
-  /** Stops using this peer: it follows nobody, or this node has a leader again. Asking around may find another one. */
+  /**
+   * Stops using this peer as a relay, because it follows nobody, or because this node has a leader again. A later
+   * inquiry may find another relay.
+   */
   forget(peer = this.#state.relay.via): void {
     const { relay } = this.#state;
     if (relay.via === peer) relay.via = 0;

@@ -1,11 +1,11 @@
 /**
- * The chained checksums of the most recent instances, for comparison with peers. They are in order; the last one is
- * that of `chosenUpTo`.
+ * Keeps the chained checksums of the most recent instances, for comparison with peers. The list is in order of
+ * instance, and ends with the checksum at `chosenUpTo`.
  */
 
 import type { LearnerState } from './state.ts';
 
-/** At least this many are kept. Within a turn or two, live replicas do not get further apart than this. */
+/** At least this many checksums are kept. Live replicas do not drift further apart than this within a turn or two. */
 const CHECKSUMS_KEPT = 1024;
 
 /** Records `checksum`. Call it each time that `chosenUpTo` has advanced by one instance. */
@@ -22,6 +22,7 @@ export const checksumAt = (
   instanceId: number,
 ): number | undefined => {
   const at = checksums.length - 1 - (chosenUpTo - instanceId);
-  // Reading beyond the ends of an array is slow, and answers to a leader often name an instance that is being chosen.
+  // Check the bounds first, since reading outside an array is slow. The case is common: answers to a leader often name
+  // an instance that the leader has not concluded yet.
   return at < 0 || instanceId > chosenUpTo ? undefined : checksums[at];
 };

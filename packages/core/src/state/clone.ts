@@ -1,5 +1,6 @@
 /**
- * Copies and compares whole states of a replica, for tools that return to a state or look for one that they have seen.
+ * Copies and compares whole states of a replica. The simulator and the model checker use this to return to an earlier
+ * state, and to recognize a state that they have already seen.
  */
 
 import { isInstanceMap } from '../util/instance-map.ts';

@@ -19,16 +19,19 @@ import type { ReplicaState } from './state.ts';
 import { appended, NONE } from '../util/lists.ts';
 import { encodeConcluded, isInitial, type Configuration } from '../protocol/configuration.ts';
 
-/** Not `NO_BYTES` of sm-base, from which the core takes only types. */
+/**
+ * Empty bytes stand for the initial configuration in the meta row. The core cannot use `NO_BYTES` of sm-base, because
+ * it imports only types from there.
+ */
 const INITIAL_CONFIGURATION = new Uint8Array(0);
 
 export class EffectBuffer {
   readonly #state: ReplicaState;
   #records: readonly LogRecord[] = NONE;
   #metaUrgent = false;
-  /** 0: nothing is deleted. */
+  /** The next write deletes the log below this instance. 0 means that it deletes nothing. */
   #deleteBelow = 0;
-  /** 0: no checkpoint was installed. */
+  /** The instance of the checkpoint that was installed in this turn, or 0 if there was none. */
   #installed = 0;
   #sends: readonly Send[] = NONE;
   #chosen: readonly ChosenInstance[] = NONE;
@@ -37,14 +40,14 @@ export class EffectBuffer {
   #reads: readonly ReadVerdict[] = NONE;
   #events: readonly ReplicaEvent[] = NONE;
   #isEmpty = true;
-  /** The configuration as last encoded. It is in every meta row and hardly ever changes. */
+  /** Caches the encoded configuration, which is part of every meta row and hardly ever changes. */
   #encoded: { readonly of: Configuration; readonly bytes: Uint8Array } | undefined;
 
   constructor(state: ReplicaState) {
     this.#state = state;
   }
 
-  /** The write that covers everything requested so far. */
+  /** The number of the write that covers everything requested so far. */
   get latestWrite(): WriteSeq {
     return this.#state.writeSeq + (this.#records.length > 0 || this.#metaUrgent ? 1 : 0);
   }
@@ -59,7 +62,7 @@ export class EffectBuffer {
     return this.#isEmpty;
   }
 
-  /** Returns the write that will hold the record. */
+  /** Adds a log record to this turn's write, and returns the number of that write. */
   record(record: LogRecord): WriteSeq {
     this.#isEmpty = false;
     this.#records = appended(this.#records, record);
@@ -67,8 +70,8 @@ export class EffectBuffer {
   }
 
   /**
-   * Something in the meta row has changed. `urgent`: a message or an execution depends on it, so it is written in this
-   * turn.
+   * Marks the meta row as changed, and returns the number of the write that will store it. If `urgent`, the row is
+   * written in this turn, because a message or an execution depends on it. Otherwise it waits for the next write.
    */
   meta(urgent: boolean): WriteSeq {
     this.#state.metaDirty = true;
@@ -79,7 +82,7 @@ export class EffectBuffer {
     return this.#state.writeSeq + 1;
   }
 
-  /** The log below this instance is deleted. `minChosen` says so already. */
+  /** Requests the deletion of the log below this instance. The caller must already have raised `minChosen`. */
   truncate(below: number): void {
     this.#deleteBelow = Math.max(this.#deleteBelow, below);
     this.meta(true);
@@ -91,13 +94,17 @@ export class EffectBuffer {
   }
 
   /**
-   * Leaves at once. `gid`: that of the receiver's generation, if it is not the present one (protocol/generations.ts).
+   * Sends a message without waiting for any write. Pass `gid` if the receiver is still in a former generation of the
+   * group (protocol/generations.ts).
    */
   send(to: number, message: Message, gid?: number): void {
     this.#push(to, message, 0, gid);
   }
 
-  /** Leaves when everything written so far is durable. For all messages that speak of a promise or an acceptance. */
+  /**
+   * Sends a message once all writes requested so far are durable. Use this for every message that reports a promise or
+   * an acceptance.
+   */
   vote(to: number, message: Message): void {
     this.#push(to, message, this.latestWrite);
   }
@@ -108,7 +115,7 @@ export class EffectBuffer {
     this.executeAfter(after);
   }
 
-  /** What was chosen in this turn is executed only when this write is durable. */
+  /** Delays the execution of the values that were chosen in this turn until the given write is durable. */
   executeAfter(write: WriteSeq): void {
     this.#chosenAfter = Math.max(this.#chosenAfter, write);
   }
@@ -146,7 +153,7 @@ export class EffectBuffer {
     this.#chosenAfter = 0;
     this.#isEmpty = true;
     if (this.#installed === 0) return effects;
-    // The installation has requested a write in this very turn.
+    // Installing a checkpoint always requests a write in the same turn, so `writeSeq` is the number of that write.
     const installed = { instanceId: this.#installed, after: this.#state.writeSeq };
     this.#installed = 0;
     return { installed, ...effects };

@@ -91,7 +91,10 @@ export const invariants = [
 
 const [l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11, l12] = invariants;
 
-/** Whether all of them hold. This runs in every turn, and V8 inlines only calls that each have a place of their own. */
+/**
+ * Whether all invariants hold. The calls are written out because this runs in every turn, and V8 would not inline
+ * different functions that are called from one place in a loop.
+ */
 const areKept = (state: ReplicaState, options: ReplicaOptions): boolean =>
   l1.holds(state) &&
   l2.holds(state) &&

@@ -1,6 +1,7 @@
 /**
- * A deadline for what is not urgent: more than half of `withinMs` from now, and no more than all of it. Many groups of a
- * node arrive at the same one, so what they do then shares a turn, a payload and a sync.
+ * Returns a deadline for work that is not urgent, between half of `withinMs` and all of `withinMs` from now. The
+ * deadline is rounded so that many groups of a node get the same one, and their work shares a turn, a network payload
+ * and a disk sync.
  */
 export const sharedDeadline = (nowMs: number, withinMs: number): number => {
   const stepMs = withinMs / 2;

@@ -6,7 +6,10 @@ export const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => {
   return true;
 };
 
-/** The rate of a slow disk, 8 MB/s. No rate is assumed for a link: the engine sends nothing again that is still on it. */
+/**
+ * The assumed write rate of a slow disk, 8 MB/s, for retry timeouts. Network links need no such rate, because the
+ * engine never resends a message that is still in transit.
+ */
 const DISK_BYTES_PER_MS = 8 * 1024;
 
 /** How much time to allow a peer for writing `bytes`, ms; 0 for small values. */

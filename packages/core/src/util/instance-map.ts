@@ -1,15 +1,15 @@
 import { appended, NONE, withoutFirst } from './lists.ts';
 
 /**
- * A map for a few instances, sorted by instance. Nearly always, instances are added at the end and removed from the
- * front. Most groups have one at a time, so the first one is kept apart from the lists.
+ * A map for a few instances, sorted by instance id. Nearly always, instances are added at the end and removed from the
+ * front. Most groups have one instance at a time, so the first is stored in fields of its own, outside the arrays.
  *
- * A Map would waste memory here, because it would be filled and emptied all the time. V8 keeps each table that a Map
- * has outgrown or shrunk from, with its contents, as long as it keeps the table before it. The table of a Map that
- * existed at the last full collection is kept until the next one, and so are all that followed it.
+ * A built-in Map would waste memory here, because it would be filled and emptied all the time. Whenever V8 resizes a
+ * Map, the old hash table keeps the new one alive, with its contents. A table that existed at the last full garbage
+ * collection stays until the next one, and so does the whole chain of tables after it.
  */
 export class InstanceMap<T> implements Iterable<[number, T]> {
-  /** 0: the map is empty. */
+  /** The lowest instance id in the map, or 0 if the map is empty. */
   #firstId = 0;
   #first: T | undefined;
   #otherIds: readonly number[] = NONE;
@@ -73,7 +73,7 @@ export class InstanceMap<T> implements Iterable<[number, T]> {
     this.#others = NONE;
   }
 
-  /** The same instances, with `change` applied to each item. */
+  /** Returns a new map with the same instances, and with `change` applied to each item. */
   map<U>(change: (item: T) => U): InstanceMap<U> {
     return new InstanceMap([...this].map(([instanceId, item]) => [instanceId, change(item)]));
   }
@@ -91,12 +91,15 @@ export class InstanceMap<T> implements Iterable<[number, T]> {
     for (const [at, instanceId] of this.keys().entries()) yield [instanceId, items[at] as T];
   }
 
-  /** The index of the first of the others that is not below this instance. */
+  /**
+   * Returns the index of the first id in `#otherIds` that is at least `instanceId`, or the length of that list if there
+   * is none.
+   */
   #from(instanceId: number): number {
     const ids = this.#otherIds;
     let [from, to] = [0, ids.length];
     if (to === 0 || instanceId > (ids[to - 1] as number)) return to;
-    // Without gaps, the instance is here.
+    // Before the binary search, try the index that the instance has if the ids are consecutive.
     const likely = instanceId - (ids[0] as number);
     if (likely <= 0) return 0;
     if (likely < to && ids[likely] === instanceId) return likely;
@@ -109,6 +112,9 @@ export class InstanceMap<T> implements Iterable<[number, T]> {
   }
 }
 
-/** Also recognizes maps from another copy of this module: replicas with a planted bug are loaded from one. */
+/**
+ * Whether a value is an `InstanceMap`. It compares class names and avoids `instanceof`, because tests with a planted
+ * bug load their replicas from another copy of this module.
+ */
 export const isInstanceMap = (value: object): value is InstanceMap<unknown> =>
   value.constructor.name === InstanceMap.name;

@@ -1,7 +1,7 @@
 /**
- * Returns the same integer in the form in which V8 needs no memory for it, if there is one. An integer that was read as a
- * floating-point number otherwise stays an object of its own, and so does each number that any object of the same shape
- * has in its place later on.
+ * Returns the same integer as an unboxed small integer of V8 (a Smi), if it fits. Otherwise an integer that was decoded
+ * as a floating-point number stays a heap object. Storing it in a field would also make V8 box that field in all later
+ * objects of the same shape.
  */
 export const plainInteger = (integer: number): number => {
   const small = integer | 0;
