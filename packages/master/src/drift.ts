@@ -6,9 +6,9 @@
 const MILLION = 1_000_000;
 
 /**
- * How much of a duration measured on another node's clock may be relied on, measured on this node's clock. If the other
- * clock runs fast, the duration takes as little as D/(1+ρ) of true time. If this clock runs slow, it shows only 1-ρ of
- * that.
+ * Converts a duration on another node's clock into the time for which this node may rely on it, on its own clock. It
+ * assumes the worst case. If the other clock runs fast, a duration D takes as little as D/(1+ρ) of true time. If this
+ * clock runs slow, it shows only 1-ρ of that true time.
  */
 export const countedMs = (durationMs: number, driftPpm: number): number => {
   const rho = driftPpm / MILLION;

@@ -1,17 +1,18 @@
 /**
- * The supporting side of each pair of nodes: which peers this node supports, at which epoch, and until when on its own
- * clock. While this node supports a peer, those of its groups that have fortified a leader there promise nothing to
- * other nodes (docs/internals/protocol.md, "Leases").
+ * The giving side of support: which peers this node supports, at which epoch, and until when on its own clock. Support
+ * is a time-limited promise not to help replace the peer's leaders. While this node supports a peer, each of its
+ * replicas that has fortified a leader on that peer promises nothing to other nodes (docs/internals/protocol.md,
+ * "Leases").
  *
- * An epoch is identified by this node's storageId and boot and a number, and is never reused. Every clock reading
- * passed in must have been taken after the input arrived.
+ * An epoch is an unbroken period of support. It is identified by this node's storageId, its boot and a number, and is
+ * never reused. Every clock reading passed in must have been taken after the input arrived.
  */
 
 import type { Identity } from '@gaios/sm-base';
 import type { Speaker } from '@gaios/core';
 import type { PairMessageOf } from './pair-messages.ts';
 
-/** An answer to a heartbeat. The peer may not have received it. */
+/** Records when this node answered a heartbeat. The peer may not have received the answer. */
 interface Answered {
   readonly seq: number;
   readonly atMs: number;
@@ -23,12 +24,12 @@ interface Grant {
   boot: number;
   /** The highest seq received from this boot of the peer. */
   seq: number;
-  /** 0: the peer is not supported. */
+  /** The current epoch of the support, or 0 if the peer is not supported. */
   epoch: number;
-  /** On this node's clock. */
+  /** When the support expires, on this node's clock. */
   untilMs: number;
   answered: Answered[];
-  /** When the newest answer was sent that the peer is known to have received; -Infinity: none. */
+  /** When this node sent the newest answer that the peer is known to have received; -Infinity if there is none. */
   heardMs: number;
 }
 
@@ -41,14 +42,20 @@ export type GrantEvent =
       readonly why: 'expired' | 'restarted' | 'dropped';
     };
 
-/** Answers remembered per peer. More are in flight only if answers take longer than support lasts. */
+/**
+ * The most answers that are remembered for each peer. More are in flight only if answers take longer than support
+ * lasts.
+ */
 const ANSWERED_MAX = 256;
 
 export class Grants {
   readonly #durationMs: number;
   readonly #onEvent: (event: GrantEvent) => void;
   readonly #grants = new Map<number, Grant>();
-  /** Shared by all peers, so that an epoch names one grant of this boot. */
+  /**
+   * The last epoch number that was given out. All peers share the counter, so that an epoch names one grant of this
+   * boot.
+   */
   #lastEpoch = 0;
   #open = false;
 
@@ -57,7 +64,7 @@ export class Grants {
     this.#onEvent = onEvent;
   }
 
-  /** Allows grants. Call when the longest duration of support is on disk. */
+  /** Allows this node to grant support. Call this once the longest duration of support is on disk. */
   open(): void {
     this.#open = true;
   }
@@ -103,22 +110,25 @@ export class Grants {
     return dueMs;
   }
 
-  /** Returns the answer, or undefined if the heartbeat extends nothing and is not to be answered. */
+  /**
+   * Handles a peer's heartbeat, which grants or extends support for the peer. Returns the answer to send, or undefined
+   * if the heartbeat must be ignored.
+   */
   heartbeat(
     from: Identity,
     { seq, echo }: PairMessageOf<'Heartbeat'>,
     readingMs: number,
   ): PairMessageOf<'HeartbeatAnswer'> | undefined {
     const grant = this.#grantOf(from, readingMs);
-    // Heartbeats of older boots and older seqs extend nothing: the peer counts its support from the time when it sent
-    // the seq that is answered.
+    // Ignore a heartbeat of an older boot, or with an old seq. It must extend nothing, because the peer counts its
+    // support from the time when it sent the seq that is answered.
     if (grant === undefined || from.boot < grant.boot || seq <= grant.seq) return undefined;
     grant.seq = seq;
     this.#heard(grant, echo);
     // Expired support is never revived. A new grant gets a new epoch.
     if (grant.epoch !== 0 && readingMs >= grant.untilMs) this.#withdraw(grant, 'expired');
-    // A peer that does not receive this node's answers is not supported. So a link that works in only one direction
-    // keeps no leader in place.
+    // Extend the support only if the peer has recently shown that it receives this node's answers. Otherwise a link
+    // that works in only one direction could keep a leader in place.
     if (this.#open && readingMs - grant.heardMs <= this.#durationMs) this.#extend(grant, readingMs);
     grant.answered.push({ seq, atMs: readingMs });
     if (grant.answered.length > ANSWERED_MAX) grant.answered.shift();
@@ -128,8 +138,8 @@ export class Grants {
   }
 
   /**
-   * Extends support that is in force, without a heartbeat. That is safe, since it only binds this node for longer. The peer
-   * relies on no more than what its heartbeats were answered.
+   * Extends support that is in force, without a heartbeat. That is safe, since it only commits this node for longer.
+   * The peer still relies only on the durations in the answers to its heartbeats.
    */
   prolong({ nodeId, storageId, boot }: Identity, readingMs: number): void {
     const grant = this.#grants.get(nodeId);
@@ -137,14 +147,14 @@ export class Grants {
     if (this.#open && readingMs < grant.untilMs) this.#extend(grant, readingMs);
   }
 
-  /** Withdraws expired support. The epoch changes before any group acts on it. */
+  /** Withdraws expired support. The epoch ends here, before any group acts on the expiry. */
   expire(readingMs: number): void {
     for (const grant of this.#grants.values()) {
       if (grant.epoch !== 0 && readingMs >= grant.untilMs) this.#withdraw(grant, 'expired');
     }
   }
 
-  /** The peer has confirmed that it no longer relies on this epoch. */
+  /** Withdraws the support early, because the peer has confirmed that it no longer relies on this epoch. */
   dropped({ nodeId, storageId }: Identity, epoch: number): void {
     const grant = this.#grants.get(nodeId);
     if (grant?.storageId !== storageId || grant.epoch !== epoch || epoch === 0) return;
@@ -155,11 +165,13 @@ export class Grants {
     const { nodeId, storageId, boot } = from;
     const known = this.#grants.get(nodeId);
     if (known !== undefined && known.storageId === storageId) {
-      // The process that relied on the support has ended, since a data folder admits only one process at a time.
+      // If the peer has restarted, end its old support at once. The process that relied on the support has ended, since
+      // a data folder admits only one process at a time.
       if (boot > known.boot) this.#restarted(known, boot);
       return known;
     }
-    // The peer has another disk. A process with its former disk may still run, so that support has to expire first.
+    // The peer is new, or has another disk. Grant nothing to a new disk until the support for the old disk has expired,
+    // since a process with the old disk may still run.
     if (known !== undefined && known.epoch !== 0) {
       if (readingMs < known.untilMs) return undefined;
       this.#withdraw(known, 'expired');
@@ -179,7 +191,8 @@ export class Grants {
   }
 
   #heard(grant: Grant, echo: number): void {
-    // `answered` is in order of seq, and holds only answers to this boot.
+    // Drop the answers up to the echoed one, and note when that one was sent. `answered` is in order of seq, and holds
+    // only answers to the peer's current boot.
     while (grant.answered[0] !== undefined && grant.answered[0].seq <= echo) {
       const answered = grant.answered.shift();
       if (answered?.seq === echo) grant.heardMs = answered.atMs;

@@ -1,6 +1,6 @@
 /**
- * The supported side of each pair of nodes: which peers support this node, at which epoch, and until when this node may
- * rely on it. That time is on this node's own clock, and counts from the reading taken before the answered heartbeat
+ * The receiving side of support: which peers support this node, at which epoch, and until when this node may rely on
+ * that support. The expiry is on this node's own clock, and counts from the reading taken before the answered heartbeat
  * was sent.
  */
 
@@ -12,11 +12,11 @@ import type { PairMessageOf } from './pair-messages.ts';
 interface Holding extends HeldSupport {
   untilMs: number;
   sentMs: number;
-  /** Whether the event `lapsed` was emitted for it. */
+  /** Whether the event `lapsed` was already emitted for this support. */
   lapsed: boolean;
 }
 
-/** The highest of this node's seqs that a peer has answered, and when that answer arrived. */
+/** The seq of the latest heartbeat that a peer has answered, and when that answer arrived. */
 interface Echo {
   readonly storageId: string;
   readonly boot: number;
@@ -27,7 +27,7 @@ interface Echo {
 export type HoldingEvent =
   { readonly kind: 'held'; readonly nodeId: number } | { readonly kind: 'lapsed'; readonly nodeId: number };
 
-/** Heartbeats remembered. An answer to an older one extends nothing. */
+/** How many sent heartbeats are remembered. An answer to an older heartbeat is ignored. */
 const SENT_MAX = 256;
 
 export class Holdings {
@@ -35,7 +35,7 @@ export class Holdings {
   readonly #slackMs: number;
   readonly #onEvent: (event: HoldingEvent) => void;
   readonly #held = new Map<number, Holding>();
-  /** This node's seqs, each with the clock reading taken before it was sent. */
+  /** The recent heartbeats of this node: for each seq, the clock reading taken before the heartbeat was sent. */
   readonly #sent = new Map<number, number>();
   readonly #echoes = new Map<number, Echo>();
   /** The last epoch that each peer has withdrawn early. */
@@ -68,7 +68,7 @@ export class Holdings {
     return dueMs;
   }
 
-  /** A heartbeat is about to be sent. The reading must have been taken before. */
+  /** Records the time of a heartbeat that is about to be sent. The clock must have been read before the sending. */
   sending(seq: number, readingMs: number): void {
     this.#sent.set(seq, readingMs);
     this.#sent.delete(seq - SENT_MAX);
@@ -86,7 +86,7 @@ export class Holdings {
     if (epoch === 0 || this.#wasDropped(from, epoch)) return;
     const known = this.#held.get(from.nodeId);
     const isSame = sameEpoch(known, from, epoch);
-    // Epochs of one boot only grow. A late answer may name an epoch that has ended.
+    // Ignore a late answer that names an earlier epoch, which has ended. Within one boot of the peer, epochs only grow.
     if (known !== undefined && !isSame && sameBoot(known, from) && epoch < known.epoch) return;
     const untilMs = sentMs + countedMs(durationMs, this.#driftPpm) - this.#slackMs;
     if (isSame && known !== undefined) {
@@ -101,7 +101,7 @@ export class Holdings {
     this.#onEvent({ kind: 'held', nodeId });
   }
 
-  /** The peer withdraws its support early. From now on, this node does not rely on it. */
+  /** Handles a peer's early withdrawal of its support. From now on, this node does not rely on that epoch. */
   drop(from: Identity, epoch: number): void {
     this.#dropped.set(from.nodeId, { ...from, epoch });
     const known = this.#held.get(from.nodeId);
@@ -121,7 +121,10 @@ export class Holdings {
     }
   }
 
-  /** The clock has missed time. Nothing that was sent before counts any more. */
+  /**
+   * Discards all support, and all heartbeats that are not answered yet. Call this when the clock has missed time, since
+   * their expiry times are then wrong.
+   */
   clear(): void {
     this.#sent.clear();
     for (const nodeId of this.#held.keys()) this.#end(nodeId);

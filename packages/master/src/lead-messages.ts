@@ -4,7 +4,10 @@
  */
 
 export interface LeadMessageMap {
-  /** Asks the leader of a group to hand it over to the sender. No answer means: perhaps later. */
+  /**
+   * Asks the leader of a group to hand leadership over to the sender. If no answer comes, the sender may ask again
+   * later.
+   */
   AskToLead: {
     readonly groupIdx: number;
     /** The sender's `masterPriority` for this group. */
@@ -12,7 +15,10 @@ export interface LeadMessageMap {
   };
   /** Refuses `AskToLead`. The asking node does not ask again as long as this leader leads. */
   RefuseToYield: { readonly groupIdx: number };
-  /** A user has transferred the group to the receiver, which must not yield it to nodes that ask for it. */
+  /**
+   * Says that a user has transferred the leadership of the group to the receiver. The receiver must therefore refuse
+   * `AskToLead` for that group.
+   */
   GivenByUser: { readonly groupIdx: number };
 }
 

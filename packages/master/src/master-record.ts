@@ -1,11 +1,12 @@
 /**
  * The record by which a leader states in the log that it leads, and its encoding. The record contains the leader's
- * ballot. So if a later leader proposes the same bytes again under its own ballot, the record still speaks of the
- * leader that created it.
+ * ballot. So if a later leader proposes the same bytes again under its own ballot, the record still names the leader
+ * that created it.
  *
  *     version u8 = 1 | nodeId u16 | boot u32 | ballot f64 | reign f64 | leaseMs f64 | timeMs f64 | isTimed u8
  *
- * All fields are little-endian. Gaios 0.11.0 neither writes nor reads the last two. Later versions may append fields, which are ignored here.
+ * All fields are little-endian. Gaios 0.11.0 neither writes nor reads the last two fields. Later versions may append
+ * fields, which are ignored here.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -18,15 +19,21 @@ export interface MasterRecord {
   /** The ballot at which the node led when it created this record. */
   readonly ballot: Ballot;
   /**
-   * The ballot at which its uninterrupted reign began. It is below `ballot` if the leader held the lease and had to
-   * raise its ballot above the promise of a voter.
+   * The ballot at which the leader's uninterrupted term began. It is below `ballot` if the leader held the lease and
+   * had to raise its ballot above the promise of a voter.
    */
   readonly reign: Ballot;
   /** The longest time for which the leader relies on the support of each voter. */
   readonly leaseMs: number;
-  /** The leader's wall clock, ms since 1970. The instance of a record may have no agreed time. */
+  /**
+   * The leader's wall clock, in ms since 1970. The record carries its own time, because its instance may have no agreed
+   * time.
+   */
   readonly timeMs?: number;
-  /** The group may have lost a part of its history, so the version has to follow from `timeMs`. */
+  /**
+   * Asks that the master's version be derived from `timeMs` and not from the instance. It is set if the group may have
+   * lost a part of its history, so that instance ids may be used twice.
+   */
   readonly isTimed?: boolean;
 }
 

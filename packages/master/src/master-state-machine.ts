@@ -1,13 +1,14 @@
 /**
  * Records in each group who is master, as a state machine of the log (docs/master.md). A leader writes one record per
- * reign, in the instance by which it becomes ready. Renewals of its lease are not recorded. So a record is history and
- * grants nothing: the master is the node that holds the lease at the recorded ballot.
+ * reign (term of office), in the instance by which it becomes ready. Renewals of its lease are not recorded. So a
+ * record is history and grants nothing: the master is the node that holds the lease at the recorded ballot.
  *
  * Every replica executes these records, even without `useMaster`, so that all replicas decide `ifMasterVersion` in the
  * same way.
  *
- * A version is the instance of its record. A restore or a repair uses instances a second time, so from then on, a version
- * is the time of its record. That is above every instance, and above the versions of the history that was lost.
+ * Normally the version of a master is the instance id of its record. A restore or a repair uses instance ids a second
+ * time, so from then on, the version is the timestamp of the record. A timestamp is higher than every instance id, and
+ * higher than the versions in the history that was lost.
  */
 
 import { GaiosError, MASTER_SM_ID, StateMachine, type ExecuteContext } from '@gaios/sm-base';
@@ -15,13 +16,16 @@ import { decodeMasterRecord, encodeMasterRecord, type MasterRecord } from './mas
 
 export interface RecordedMaster extends MasterRecord {
   /**
-   * The instance or the time of the first record of this reign, and a fencing token. It grows with every new reign, and
-   * with every new process of the same node.
+   * The master's version, which serves as a fencing token. It is the instance id or the timestamp of the first record
+   * of this reign. It grows with every new reign, and with every new process of the same node.
    */
   readonly version: number;
 }
 
-/** `instanceId` is that of the record. It is undefined if the version was loaded with a checkpoint. */
+/**
+ * The callback for a new master version. `instanceId` is the instance of the record, or undefined if the version was
+ * loaded from a checkpoint.
+ */
 type OnChange = (recorded: RecordedMaster, instanceId?: number) => void;
 
 export class MasterStateMachine extends StateMachine<boolean> {
@@ -40,13 +44,14 @@ export class MasterStateMachine extends StateMachine<boolean> {
     return this.#recorded;
   }
 
-  /** 0: there was no master yet. */
+  /** The version of the last recorded master, or 0 if there was no master yet. */
   get version(): number {
     return this.#recorded?.version ?? 0;
   }
 
   /**
-   * Returns whether the record was accepted. The `version` in the context of this machine is the cluster version.
+   * Executes a master record, and returns whether it was accepted. For this built-in machine, `version` in the context
+   * is the cluster version.
    *
    * @throws GaiosError STORAGE_DAMAGED
    */
@@ -55,7 +60,8 @@ export class MasterStateMachine extends StateMachine<boolean> {
     const before = this.#recorded;
     const isTimed = before?.isTimed === true || (wantsTime && clusterVersion > 1);
     const record = isTimed ? { ...untimed, timeMs, isTimed } : untimed;
-    // A later leader has found the record of a deposed leader, or one that was already executed, and proposed it again.
+    // Ignore a record whose ballot is not new. A later leader may have recovered and proposed again the record of a
+    // deposed leader, or a record that was already executed.
     if (before !== undefined && record.ballot <= before.ballot) return false;
     if (before !== undefined && isSameReign(record, before)) {
       this.#recorded = { version: before.version, ...record };
@@ -67,7 +73,10 @@ export class MasterStateMachine extends StateMachine<boolean> {
     return true;
   }
 
-  /** For the state of a backup, from which a new cluster begins. The versions after the recorded one are times. */
+  /**
+   * Makes all later versions timestamps instead of instance ids. Call this on the state of a backup from which a new
+   * cluster begins.
+   */
   restored(): void {
     if (this.#recorded !== undefined) this.#recorded = { timeMs: 0, ...this.#recorded, isTimed: true };
   }
@@ -102,7 +111,9 @@ export class MasterStateMachine extends StateMachine<boolean> {
   }
 }
 
-/** The same process has only raised its ballot, and no other master was recorded in between. */
+/**
+ * Whether two records belong to the same reign: the same process has only raised its ballot, without ceasing to lead.
+ */
 const isSameReign = (a: MasterRecord, b: MasterRecord): boolean =>
   a.nodeId === b.nodeId && a.boot === b.boot && a.reign === b.reign;
 

@@ -1,7 +1,8 @@
 /**
- * The record that a node keeps in its storage for the safety of others, and its encoding. It holds the duration of the
- * support that the node has granted, and the boot and commits of each peer's disk, by which an older copy of that disk
- * is recognised (docs/internals/protocol.md, "Restored copies of a disk").
+ * The record that a node stores about its peers, and its encoding. It holds the longest duration of support that the
+ * node has granted, which the node must still honour after a restart. It also holds the boot and commit counters of
+ * each peer's disk, by which an older copy of that disk is recognised (docs/internals/protocol.md, "Restored copies of
+ * a disk").
  */
 
 /** A peer's disk, as last seen. */
@@ -17,17 +18,23 @@ export interface SeenDisk {
 export interface NodeRecord {
   /** The longest support that the node may ever have granted, ms; 0: none. */
   readonly longestMs: number;
-  /** The last boot that ended with all its support dropped; 0: none. */
+  /**
+   * The last boot of this node that stopped cleanly, which means that no peer still relied on its support; 0 if there
+   * is none.
+   */
   readonly cleanBoot: number;
-  /** The disk that was seen last is at the end. */
+  /** The disks of the peers, in the order in which they were last seen. */
   readonly disks?: readonly SeenDisk[];
 }
 
 const VERSION = 1;
-/** Size of version, `longestMs` and `cleanBoot`. If there are disks, their number follows. */
+/**
+ * The size in bytes of the first three fields: the format version, `longestMs` and `cleanBoot`. If there are disks,
+ * their count follows.
+ */
 const SUPPORT_BYTES = 24;
 const DISKS_AT = SUPPORT_BYTES + 8;
-/** nodeId, boot and commits, then the 16 bytes of the storageId. */
+/** The size in bytes of one disk: nodeId, boot and commits, and then the 16 bytes of the storageId. */
 const DISK_BYTES = 40;
 const ID_BYTES = 16;
 
@@ -51,7 +58,7 @@ export const encodeNodeRecord = ({ longestMs, cleanBoot, disks = [] }: NodeRecor
 export const decodeNodeRecord = (bytes: Uint8Array): NodeRecord | undefined => {
   if (bytes.length === 0) return { longestMs: 0, cleanBoot: 0 };
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  // Later versions may append fields.
+  // Accept a higher format version and extra bytes, since later versions may append fields.
   if (bytes.length < SUPPORT_BYTES || view.getFloat64(0) < VERSION) return undefined;
   const longestMs = view.getFloat64(8);
   const cleanBoot = view.getFloat64(16);

@@ -4,11 +4,14 @@
  */
 
 export interface PairMessageMap {
-  /** The sender is alive, and its storage works. */
+  /** Says that the sender is alive and that its storage works, and asks the receiver for support. */
   Heartbeat: {
     /** Counts the heartbeats of the sender's boot, from 1. */
     readonly seq: number;
-    /** The highest seq of the sender that the receiver has answered; 0: none. */
+    /**
+     * The seq of the sender's latest heartbeat for which it has got an answer from the receiver; 0 if there is none. It
+     * shows the receiver that its answers arrive.
+     */
     readonly echo: number;
     /** The nodes that the sender supports. */
     readonly supports: readonly number[];
@@ -16,21 +19,30 @@ export interface PairMessageMap {
     readonly commits: number;
     /** The sender's wall clock, in whole ms since 1970, at least 1. */
     readonly wallMs?: number | undefined;
-    /** The last time on which the sender saw a majority agree, continued until now; like `wallMs`. */
+    /**
+     * The sender's estimate of the agreed time: the last time on which it saw a majority of clocks agree, plus the time
+     * elapsed since. It has the same unit as `wallMs`.
+     */
     readonly agreedMs?: number | undefined;
     /** How long ago the answer to `echo` arrived, in whole ms. Absent: 0, or not known. */
     readonly echoAgeMs?: number | undefined;
-    /** 1: the sender knows the messages of flow control. A peer without it is refused. */
+    /** The version of flow control that the sender speaks, which is 1. A peer that does not send it is refused. */
     readonly flowVersion?: number | undefined;
     /** The smIds of the machines whose `stateHash` is slow, as far as the sender knows. Since 0.11.0. */
     readonly slowHashes?: readonly number[] | undefined;
-    /** In how many groups the sender is about to take a first hash, which may block it. Absent: 0. Since 0.11.0. */
+    /**
+     * The number of groups in which the sender is about to compute its first state hash, which may block its event
+     * loop. Absent: 0. Since 0.11.0.
+     */
     readonly firstHashes?: number | undefined;
     /** The number of the sender's groups whose `stateHash` has thrown ever since their startup check. */
     readonly failedChecks?: number | undefined;
     /** The version of the sender's SQLite, as in 3_045_001 for 3.45.1. Absent before 0.12.0. */
     readonly sqliteVersion?: number | undefined;
-    /** The sender's newest wire version. Absent: 1. It is repeated here, since a user's transport has no handshake of ours. */
+    /**
+     * The newest wire version that the sender speaks. Absent: 1. Heartbeats carry it as well as the handshake, because
+     * a user's own transport does not perform Gaios's handshake.
+     */
     readonly wireVersion?: number | undefined;
   };
   /** The sender supports the receiver at this epoch, for `durationMs` from the arrival of the heartbeat. */

@@ -31,7 +31,10 @@ export interface SupportOptions {
 export type SupportEvent =
   | GrantEvent
   | HoldingEvent
-  /** No peer relies on this node's support any more. If it has ever supported a peer, this is on disk. */
+  /**
+   * A clean stop is complete: no peer relies on this node's support any more. If the node has ever supported a peer,
+   * the clean stop is recorded on disk.
+   */
   | { readonly kind: 'stoppedCleanly' }
   /** The set of nodes that a peer supports has changed. */
   | { readonly kind: 'supports'; readonly nodeId: number };
@@ -59,7 +62,10 @@ interface Supports {
 
 export class Support implements SupportTable {
   readonly durationMs: number;
-  /** Until then, this node is bound to the owner of its last promise. */
+  /**
+   * Until this time after a start, the node refuses every candidate except the owner of its last promise, because it
+   * may have supported that node before the restart.
+   */
   readonly restartUntilMs: number;
   readonly #options: SupportOptions;
   readonly #grants: Grants;
@@ -70,9 +76,9 @@ export class Support implements SupportTable {
   #sends: PairSend[] = [];
   #events: SupportEvent[] = [];
   #record: Uint8Array | undefined;
-  /** The longest support according to the disk, once all records are stored. */
+  /** The longest duration of support that the disk records, once all pending records are written. */
   #storedMs: number;
-  /** Records that were handed over and are not on disk yet. */
+  /** The number of records that `take` has returned and that are not on disk yet. */
   #unstored = 0;
 
   constructor(options: SupportOptions) {
@@ -82,7 +88,8 @@ export class Support implements SupportTable {
     const tell = (event: SupportEvent): void => void this.#events.push(event);
     this.#grants = new Grants(durationMs, tell);
     this.#holdings = new Holdings(driftPpm, slackMs, tell);
-    // Uses the stored duration. The configured one may be shorter than what was granted before the restart.
+    // Unless the last stop was clean, wait out the stored duration of support. The configured duration may be shorter
+    // than what was granted before the restart.
     const wasClean = record.cleanBoot > 0 && record.cleanBoot === self.boot - 1;
     this.restartUntilMs = wasClean ? startMs : startMs + record.longestMs;
     this.#storedMs = Math.max(record.longestMs, durationMs);
@@ -102,7 +109,10 @@ export class Support implements SupportTable {
     return this.#grants.supported;
   }
 
-  /** Whether a peer supports that node, according to its last heartbeat; undefined: there was none lately. */
+  /**
+   * Whether `peer` supports `nodeId`, according to the peer's last heartbeat. Returns undefined if there was no recent
+   * heartbeat.
+   */
   supports(peer: number, nodeId: number, readingMs: number): boolean | undefined {
     const known = this.#supports.get(peer);
     if (known === undefined || readingMs - known.atMs > this.durationMs) return undefined;
@@ -110,8 +120,8 @@ export class Support implements SupportTable {
   }
 
   /**
-   * When this node sent the answer that the peer's newest heartbeat echoes. The heartbeat was sent after that.
-   * -Infinity: it echoes none, or `seq` is not the newest.
+   * Returns a lower bound for the time at which the peer sent its heartbeat `seq`: the time at which this node sent the
+   * answer that the heartbeat echoes. Returns -Infinity if the heartbeat echoes no answer, or is not the peer's newest.
    */
   answeredMs(from: Identity, seq: number): number {
     return this.#grants.answeredMs(from, seq);
@@ -125,8 +135,8 @@ export class Support implements SupportTable {
   }
 
   /**
-   * Sends a heartbeat to each of these peers. The reading must have been taken before. `commits`: those of this node's
-   * disk. `wallMs` and `agreedMs`: its clocks, see `Heartbeat`.
+   * Sends a heartbeat to each of these peers. `readingMs` must have been read before the sending. `commits` is the
+   * commit counter of this node's disk. For `wallMs` and `agreedMs`, see `Heartbeat`.
    */
   beat(peers: readonly number[], readingMs: number, commits = 0, wallMs?: number, agreedMs?: number): void {
     const seq = ++this.#seq;
@@ -157,14 +167,17 @@ export class Support implements SupportTable {
     this.#settle(readingMs);
   }
 
-  /** The peer has shown by other means that it is alive and hears this node. Its heartbeats may be waiting behind data. */
+  /**
+   * Extends the support for a peer without a heartbeat. Call this when the peer has shown by other means that it is
+   * alive and hears this node, since its heartbeats may be queued behind data.
+   */
   prolong(from: Identity, readingMs: number): void {
     this.#grants.prolong(from, readingMs);
   }
 
   /**
-   * Withdraws what has expired. After a pause of the process, call this only when the messages that were waiting have
-   * been received.
+   * Ends the support that has expired, in both directions. After a pause of the process, call this only when the
+   * messages that were waiting have been received.
    */
   tick(readingMs: number): void {
     this.#grants.expire(readingMs);
@@ -174,7 +187,8 @@ export class Support implements SupportTable {
   }
 
   /**
-   * The machine was suspended, and the monotonic clock has missed that time. So this node relies on nobody's support.
+   * Discards all support that this node holds. Call this after the computer was suspended, since the monotonic clock
+   * has missed that time.
    */
   suspended(): void {
     this.#holdings.clear();
@@ -189,7 +203,7 @@ export class Support implements SupportTable {
     this.#settle(readingMs);
   }
 
-  /** A record that was handed over is on disk. Records become durable in order. */
+  /** Call this when a record that `take` returned is on disk. Records must become durable in order. */
   persisted(): void {
     this.#unstored--;
     if (this.#stopping === 'storing') {
@@ -217,7 +231,7 @@ export class Support implements SupportTable {
       this.#heardSupports(from.nodeId, message.supports, readingMs);
     },
     HeartbeatAnswer: (from, message, readingMs) => {
-      // An answer to an earlier boot does not count: that boot had sent the same seq at another time.
+      // Ignore an answer to an earlier boot of this node, which had sent the same seq at another time.
       if (message.boot === this.#options.self.boot) this.#holdings.answer(from, message, readingMs);
     },
     DropSupport: (from, { epoch }) => {
@@ -242,11 +256,12 @@ export class Support implements SupportTable {
   }
 
   /**
-   * Ends a clean stop once all support is dropped or has expired. With that on disk, the next start need not wait.
+   * Completes a clean stop once all support that this node gave is dropped or has expired. It records that on disk, so
+   * that the next start need not wait for old support to expire.
    *
    * If this process has never supported a peer, it writes nothing. Otherwise an old copy of a disk, which all peers
-   * refuse, would gain commits with each stop, until they no longer recognise it (docs/internals/protocol.md, "Restored
-   * copies of a disk").
+   * refuse, would gain commits with each stop, until the peers no longer recognise it as a copy
+   * (docs/internals/protocol.md, "Restored copies of a disk").
    */
   #settle(readingMs: number): void {
     if (this.#stopping !== 'dropping' || this.#grants.supported.length > 0) return;
@@ -263,14 +278,15 @@ export class Support implements SupportTable {
     this.#events.push({ kind: 'stoppedCleanly' });
   }
 
-  /** The disk states a longer support than this process grants. */
+  /** Whether the disk records a longer duration of support than this process grants. */
   get #remembersMore(): boolean {
     return this.#stopping === 'no' && this.#storedMs > this.durationMs;
   }
 
   /**
-   * The support that former processes granted has expired. So the next start need not wait for longer than the duration
-   * that this process grants. After a crash before this record is on disk, the next start waits longer.
+   * Lowers the stored duration of support to the duration that this process grants, once the support of earlier
+   * processes has expired. The next start then has a shorter wait. A crash before the record is on disk only makes that
+   * wait longer.
    */
   #forget(readingMs: number): void {
     const { durationMs, record } = this.#options;
