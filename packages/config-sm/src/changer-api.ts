@@ -11,43 +11,70 @@ export interface ChangeRequest {
   readonly operation: MembershipOperation;
   /** The version that the caller has seen. If the group has another one by now, nothing is changed. */
   readonly fromVersion?: number;
-  /** Neither refuse nor wait because a quorum would not be live. Invalid operations are refused all the same. */
+  /**
+   * If true, the change is neither refused nor delayed for lack of a live quorum. Invalid operations are refused all
+   * the same.
+   */
   readonly force?: boolean;
-  /** The operation may have been made before, in part or in whole. Then only the rest is done (`restOf`). */
+  /**
+   * Whether this repeats an operation that may already be done, in part or in whole. Only the rest is then done
+   * (`restOf`).
+   */
   readonly continues?: boolean;
-  /** Disks of future voters that are bound even if they have lost their binding. Every node must know `readmits`. */
+  /**
+   * The disks of future voters that may be bound again although they have lost their binding. Use this only if every
+   * node understands `ConfigurationChange.readmits`.
+   */
   readonly readmit?: readonly string[];
 }
 
 export interface ChangerOptions {
   readonly groupIdx: number;
   readonly request: ChangeRequest;
-  /** Throws a GaiosError for addresses that this node could not dial. Called with the members whose address is new. */
+  /**
+   * Throws a GaiosError if this node could not dial one of the addresses. It is called with the members whose address
+   * is new.
+   */
   readonly checkPeers?: (peers: Target) => void;
-  /** A further reason to refuse the change unless it is forced. It is treated like the refusals of the plan. */
+  /**
+   * Returns a further reason to refuse the change, if there is one. Like the refusals of the plan, it is ignored if the
+   * change is forced.
+   */
   readonly refusal?: (() => GaiosError | undefined) | undefined;
-  /** Throws a GaiosError for members that the group must not be left with. Called before each step, unless forced. */
+  /**
+   * Throws a GaiosError if the group must not end up with these members. It is called before each step, unless the
+   * change is forced.
+   */
   readonly checkMembers?: (members: Target) => void;
-  /** What is wrong with a node that does not answer, and what to do. Undefined if nothing more is known. */
+  /**
+   * Explains, for an error message, why a node does not answer and what to do. Returns undefined if nothing more is
+   * known.
+   */
   readonly whyUnreached?: (nodeId: number) => string | undefined;
-  /** Why a node that answers cannot catch up, and what to do. Undefined if nothing more is known. */
+  /**
+   * Explains, for an error message, why a node that answers cannot catch up and what to do. Returns undefined if
+   * nothing more is known.
+   */
   readonly whyStalled?: (nodeId: number) => string | undefined;
-  /** Monotonic ms. */
+  /** When the change begins, in ms on the monotonic clock. */
   readonly startMs: number;
-  /** The time for the whole change. Steps that are done by then stay done. */
+  /** The time limit for the whole change, ms. Steps that are done by then stay done. */
   readonly timeoutMs: number;
   /** Time between two requests for facts, ms. */
   readonly factsIntervalMs: number;
   /** Time until a failed proposal is made again, ms. */
   readonly retryMs: number;
   /**
-   * A refusal because of facts counts only when the facts have called for it for this long, ms. One late answer is not
-   * enough. Default 0.
+   * How long a reason for refusing the change must persist before the change fails, ms. This keeps a single late answer
+   * of a node from causing a refusal. Default 0.
    */
   readonly refuseAfterMs?: number;
 }
 
-/** The fate of a proposed change. `executed` includes a change that came too late and had no effect. */
+/**
+ * What became of a proposed change. `executed` also covers a change that had no effect because another change came
+ * first.
+ */
 export type ProposalFate =
   { readonly kind: 'executed' } | { readonly kind: 'failed'; readonly error: GaiosError };
 
@@ -61,11 +88,11 @@ export interface ProgressMap {
   planned: { readonly plan: Plan };
   /** The next step has to wait. Emitted again when the reason changes. */
   waiting: { readonly step: StepKind; readonly unmet: Unmet };
-  /** The next step is up to the leader: to hand over, or to leave the joint configuration. */
+  /** The changer waits for the leader to take the next step, which is a handover or leaving the joint configuration. */
   leaderToAct: { readonly step: StepKind };
   proposing: { readonly step: StepKind; readonly fromVersion: number };
   executed: { readonly step: StepKind; readonly version: number };
-  /** This node has executed all steps. A quorum of the new configuration has to execute them, too. */
+  /** This node has executed all steps, and waits until a quorum of the new configuration has executed them, too. */
   settling: { readonly version: number; readonly executedAt: readonly number[] };
 }
 
@@ -78,10 +105,14 @@ export type ChangerOutcome =
 
 export interface ChangerEffects {
   /**
-   * A change to propose to the system machine of the group, from any node. Then call `proposed` with its `fromVersion`.
+   * A change that the caller must propose to the group's membership machine. Any node may propose it. When its fate is
+   * known, call `proposed` with its `fromVersion`.
    */
   readonly propose: ConfigurationChange | undefined;
-  /** Ask all members, and all nodes of the target, how far they are. Then call `facts`. */
+  /**
+   * If true, the caller must ask all present and future members for their positions in the log, and pass the answers to
+   * `facts`.
+   */
   readonly askFacts: boolean;
   readonly events: readonly ProgressEvent[];
   /** Set once, when the change has ended. */

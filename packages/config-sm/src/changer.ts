@@ -1,10 +1,11 @@
 /**
  * Carries out one change of the membership, at any node, as a pure state machine. Its inputs are configurations, facts
- * and the fates of proposals. Its outputs are proposals, requests for facts, and progress.
+ * about the nodes, and the outcomes of proposals. Its outputs are proposals, requests for facts, and progress events.
  *
- * The changer has no position. After each executed configuration it plans the rest of the way anew. So it does not
- * matter who proposed a step: this node, the leader as one of its duties, or another node with the same target. If the
- * process ends, the steps that are done stay done, and the same request continues from there.
+ * The changer does not track which step it is at. After each executed configuration, it plans the remaining steps
+ * again. So it does not matter who proposed a step: this node, the leader as one of its duties, or another node with
+ * the same target. If the process ends, the steps that are done stay done, and repeating the request continues from
+ * there.
  */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
@@ -33,14 +34,14 @@ const RETRIED: ReadonlySet<ErrorCode> = new Set([
   'OVERLOADED',
   'NOT_EXECUTED',
   'RESULT_LOST',
-  // An installed checkpoint has skipped the proposal.
+  // This code means that an installed checkpoint has skipped the proposal.
   'OUTCOME_UNKNOWN',
   'GROUP_STALLED',
 ]);
 
 interface Flight {
   readonly fromVersion: number;
-  /** When the failed proposal is made again; Infinity: it is in flight. */
+  /** When to repeat the proposal after it has failed; Infinity while it is still in flight. */
   retryAtMs: number;
 }
 
@@ -51,13 +52,16 @@ export class MembershipChanger {
   #factsAtMs: number;
   #configuration: Configuration | undefined;
   #facts: GroupFacts | undefined;
-  /** Set when the change is planned. */
+  /** The membership that the change leads to. It is undefined until the change is planned. */
   #target: Target | undefined;
-  /** The refusal that the facts call for, and since when they do. */
+  /** The reason for which the facts currently refuse the change, and since when there has been such a reason. */
   #refusal: { readonly error: GaiosError; readonly sinceMs: number } | undefined;
-  /** The configurations that may come next without a conflict, by shape, and the step that leads to each. */
+  /** The configurations that may come next without a conflict, keyed by `shapeOf`, and the step that leads to each. */
   #expected = new Map<string, StepKind | 'now'>();
-  /** The steps proposed here, by shape. They may be executed late, when another leader requires another way. */
+  /**
+   * The steps that this changer has proposed, keyed by `shapeOf`. Such a step may still be executed after a change of
+   * leader has led to a different plan.
+   */
   readonly #proposed = new Map<string, StepKind>();
   #flight: Flight | undefined;
   readonly #done: StepKind[] = [];
@@ -91,9 +95,10 @@ export class MembershipChanger {
   }
 
   /**
-   * Advances the change. Call with each configuration that this node executes. The first one is where the change
-   * starts.
-   * @param mayHaveSkipped others before it may be missing, because it comes from a checkpoint or from another node
+   * Advances the change. Call this with each configuration that this node executes. The first call gives the
+   * configuration from which the change starts.
+   * @param mayHaveSkipped whether earlier configurations may have been missed, because this one comes from a checkpoint
+   * or from another node
    */
   configured(configuration: Configuration, mayHaveSkipped = false): void {
     if (this.#ended || configuration.version <= (this.#configuration?.version ?? -1)) return;
@@ -113,8 +118,8 @@ export class MembershipChanger {
   proposed(fromVersion: number, fate: ProposalFate): void {
     if (this.#ended || this.#flight?.fromVersion !== fromVersion) return;
     if (fate.kind === 'executed') {
-      // A configuration is reported before the fate. So the change had no effect, and nobody else's change was executed
-      // before it.
+      // Fail, because the change was executed without effect. A new configuration is always reported before the fate,
+      // and would have cleared `#flight`. So neither this change nor anybody else's has produced one.
       this.#undecided.clear();
       this.#fail(
         new GaiosError('VERSION_CONFLICT', 'the change was executed and changed nothing', this.#facing()),
@@ -156,12 +161,12 @@ export class MembershipChanger {
     });
   }
 
-  /** The time limit begins again. */
+  /** Restarts the timeout. Call this when a node that the change waits for has made progress. */
   progressed(): void {
     this.#deadlineMs = this.#nowMs + this.#options.timeoutMs;
   }
 
-  /** The caller no longer waits. Steps that are done stay done. */
+  /** Ends the change with this error, because the caller no longer waits. Steps that are done stay done. */
   cancel(error: GaiosError): void {
     if (!this.#ended) this.#fail(this.#withSteps(error));
   }
@@ -192,8 +197,8 @@ export class MembershipChanger {
   }
 
   /**
-   * Nothing is changed before this has succeeded. Returns undefined if the change is refused for now, and later facts
-   * may still allow it.
+   * Checks and plans the change, and returns its target. Nothing is proposed before this has succeeded. Returns
+   * undefined if the change is refused for now, but later facts may still allow it.
    */
   #plan(configuration: Configuration, facts: GroupFacts): Target | undefined {
     const { operation, fromVersion, force, continues, readmit = [] } = this.#options.request;
@@ -205,7 +210,8 @@ export class MembershipChanger {
     const nothing = { kind: 'changeMembership', target: toTarget(configuration.members) } as const;
     const plan = planMembership(configuration, rest ?? nothing, facts);
     this.#options.checkPeers?.(newAddresses(configuration, plan.target));
-    // A learner whose disk this change readmits lacks nothing else.
+    // Ignore `LEARNER_BEHIND` if this change is ready to readmit the learner's disk. The binding is then all that the
+    // learner lacks.
     const returns = plan.steps.some(
       (step) => readmissionOf(configuration, step, facts, readmit) !== undefined,
     );
@@ -240,12 +246,12 @@ export class MembershipChanger {
       const ready = target.map(({ nodeId }) => nodeId);
       return this.#readmits(configuration, { ready }, facts) ? undefined : this.#settle(configuration, facts);
     }
-    // The leader does these steps by itself.
+    // Only wait, since the leader takes these steps by itself (duties.ts).
     if (step.kind === 'handOver' || step.kind === 'leaveJoint') {
       return this.#tell({ kind: 'leaderToAct', step: step.kind });
     }
     if (this.#flight !== undefined || this.#readmits(configuration, step, facts)) return;
-    // A disk that this change will readmit is like one that was never bound.
+    // Treat a disk that this change will readmit like a disk that was never bound.
     const { force, readmit = [] } = this.#options.request;
     const formerDisks = (configuration.formerDisks ?? []).filter((disk) => !readmit.includes(disk));
     const unmet = unmetOf({ ...configuration, formerDisks }, step, facts, force);
@@ -259,7 +265,10 @@ export class MembershipChanger {
     this.#tell({ kind: 'proposing', step: step.kind, fromVersion });
   }
 
-  /** Binds the former disk of one of these nodes, if the request allows that. Returns whether that is under way. */
+  /**
+   * Proposes to bind the former disk of one of these nodes again, if the request allows that. Returns true if the step
+   * must wait for such a readmission.
+   */
   #readmits(configuration: Configuration, nodes: Pick<Step, 'ready'>, facts: GroupFacts): boolean {
     const readmission = readmissionOf(configuration, nodes, facts, this.#options.request.readmit ?? []);
     if (readmission === undefined) return false;
@@ -269,8 +278,8 @@ export class MembershipChanger {
   }
 
   /**
-   * Reports success only when a quorum has executed the change. Otherwise the user might stop the removed nodes too
-   * early, and nobody could finish the change.
+   * Ends the change with success, but only once a quorum has executed it. Otherwise the user might stop the removed
+   * nodes too early, and nobody could finish the change.
    */
   #settle(configuration: Configuration, facts: GroupFacts): void {
     if (isExecutedByQuorum(configuration, facts)) {
@@ -285,15 +294,16 @@ export class MembershipChanger {
     this.#expected = new Map<string, StepKind | 'now'>([
       ...this.#proposed,
       ...steps.filter(({ kind }) => kind !== 'handOver').map((step) => [shapeOf(step), step.kind] as const),
-      // Two ways may end in the same shape. If the last step of one is under way, that step leads there.
+      // Two different steps may lead to the same shape. Add the undecided proposals last, so that such a configuration
+      // is attributed to the step that is really under way.
       ...[...this.#proposed].filter(([, kind]) => this.#undecided.has(kind)),
       [shapeOf(configuration), 'now'],
     ]);
   }
 
   /**
-   * Handles a new configuration. One that is not on the way to the target is somebody else's change. A rebinding keeps
-   * the shape, and is no conflict.
+   * Handles a new configuration. If it is not on the way to the target, somebody else has made a change, and this
+   * change fails with a conflict. Binding another disk to a member keeps the shape (`shapeOf`), and so is no conflict.
    */
   #handleConfiguration(
     configuration: Configuration,
@@ -315,7 +325,9 @@ export class MembershipChanger {
     }
   }
 
-  /** Emits an event only if it differs from the last one, and not each time facts arrive. */
+  /**
+   * Emits a progress event, unless it repeats the last event. Otherwise there would be an event each time facts arrive.
+   */
   #tell(event: ProgressEvent): void {
     const text = JSON.stringify(event, (key, value: unknown) => (key === 'behind' ? undefined : value));
     this.#last = event;
@@ -352,8 +364,8 @@ export class MembershipChanger {
 }
 
 /**
- * Whether a joint configuration was taken back. The result has the shape of an earlier step of this change, but is not
- * that step.
+ * Whether the group has just returned from a joint configuration to its old members (`takeBack`). The result has the
+ * same shape as an earlier step of this change, but must not be mistaken for that step.
  */
 const isTakenBack = (before: Configuration | undefined, { members, outgoing }: Configuration): boolean =>
   before?.outgoing !== undefined &&

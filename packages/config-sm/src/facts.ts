@@ -1,7 +1,8 @@
 /**
- * What is known at the moment of the nodes of a group: which ones answer, with which disk, and how far they are. The
- * runtime collects these facts; plans and duties are functions of them. Facts may be old. They decide whether a
- * change makes sense now. Safety rests on the log, and on how much of it an unbound disk holds (M9).
+ * What is currently known about the nodes of a group: which nodes answer, with which disk, and how far their logs go.
+ * The runtime collects these facts, and plans and duties are computed from them. Facts may be out of date, so they only
+ * decide whether a change makes sense now. Safety depends on the log, and on how much of the log a disk holds before it
+ * is bound (M9).
  */
 
 import type { Configuration, Member } from '@gaios/core';
@@ -13,29 +14,33 @@ export interface NodeFacts {
   readonly answers: boolean;
   /** Every instance up to this one is chosen, and the node knows its value. */
   readonly chosenUpTo: number;
-  /** Executed by the node, and therefore on its disk. */
+  /** The last instance that the node has executed. The log up to there is therefore on its disk. */
   readonly executedUpTo: number;
 }
 
 export interface GroupFacts {
-  /** 0: none is known. */
+  /** The node that leads the group, or 0 if none is known. */
   readonly leader: number;
   /** The highest `chosenUpTo` that any node has reported. */
   readonly chosenUpTo: number;
-  /** Includes this node. Nodes of which nothing is known are missing. */
+  /** The facts of each node by its id, including this node. A node of which nothing is known has no entry. */
   readonly nodes: ReadonlyMap<number, NodeFacts>;
-  /** The newest configuration that any node has reported. A removed node does not learn it from the log. */
+  /**
+   * The newest configuration that any node has reported. A removed node needs this, since the log no longer reaches it.
+   */
   readonly configuration?: Configuration;
 }
 
 /**
- * A node that lacks no more instances than this has caught up. A busy group always has some instances in flight. This
- * many fit into one or two messages, so a voter that lacks them delays a commit by no more than a round trip.
+ * A node counts as caught up if it lacks at most this many instances. The limit is not 0, because a busy group always
+ * has some instances in flight. This many instances fit into one or two messages, so a voter that lacks them delays a
+ * commit by no more than a round trip.
  */
 export const CAUGHT_UP_LAG_INSTANCES = 256;
 
 /**
- * What a node lacks to count as a voter. `newDisk`: its disk has lost its binding, and this change does not readmit it.
+ * What a node lacks to count as a voter. `answer`: it does not answer. `disk`: its disk is not bound yet. `newDisk`:
+ * its disk has lost its binding, and this change does not readmit it. `log`: it has not caught up.
  */
 export type Missing = 'answer' | 'disk' | 'newDisk' | 'log';
 
@@ -67,8 +72,9 @@ export const report = (
 };
 
 /**
- * The same for a member that is to get a vote. It must also have executed the present configuration, and so its own
- * addition (M4). However short the log is, the state may be large.
+ * Like `report`, for a member that is about to become a voter. Such a member must also have executed the present
+ * configuration, and so its own addition (M4). Having the log is not enough, since even a short log may follow a large
+ * state that takes long to load.
  */
 export const reportForVote = (
   member: Member,

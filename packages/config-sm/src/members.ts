@@ -14,7 +14,9 @@ export interface TargetMember {
 
 export type Target = readonly TargetMember[];
 
-/** The members of a configuration, which need not exist yet. */
+/**
+ * The members of an actual or planned configuration. `outgoing` holds the old members if the configuration is joint.
+ */
 export interface Sides {
   readonly members: Target;
   readonly outgoing?: Target;
@@ -33,13 +35,16 @@ export const voterIds = (members: Target): number[] =>
   members.filter(({ role }) => role === 'voter').map(({ nodeId }) => nodeId);
 
 /**
- * The members of a target that are new or have another address. Addresses that are already in the log are not checked
- * again.
+ * Returns the members of a target that are new or have another address. Only these addresses need checking, since the
+ * others are already in the log.
  */
 export const newAddresses = (now: Configuration, target: Target): Target =>
   target.filter(({ nodeId, address }) => find(everybody(now), nodeId)?.address !== address);
 
-/** The members of both sides. For a node on both sides, this is its entry on the new side. */
+/**
+ * Returns the new and the outgoing members of a configuration. A node that is in both lists appears once, with its new
+ * entry.
+ */
 export const everybody = ({ members, outgoing = [] }: Configuration): Member[] => [
   ...members,
   ...outgoing.filter(({ nodeId }) => find(members, nodeId) === undefined),
@@ -53,6 +58,6 @@ export const neededMembers = (configuration: Configuration): Target => {
   );
 };
 
-/** Equal for two configurations that differ at most in disks and version. */
+/** Returns a key that is equal for two configurations if they differ at most in disks and version. */
 export const shapeOf = ({ members, outgoing }: Sides): string =>
   JSON.stringify([toTarget(members), outgoing === undefined ? null : toTarget(outgoing)]);

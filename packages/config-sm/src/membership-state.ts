@@ -99,7 +99,10 @@ const isMember = (member: unknown): member is Member => {
   );
 };
 
-/** A node has only one disk, so both sides must bind it to the same one. */
+/**
+ * Whether both sides of a joint configuration bind each node to the same disk. They must, since a node has only one
+ * disk.
+ */
 const agree = (members: readonly Member[], outgoing: readonly Member[]): boolean =>
   outgoing.every((old) =>
     members.every(({ nodeId, storageId }) => nodeId !== old.nodeId || storageId === old.storageId),

@@ -6,20 +6,22 @@ import { find, toTarget, voterIds, type Target, type TargetMember } from './memb
 import { requireArray, requireNodeId, requireTarget } from './validate.ts';
 
 export interface OperationMap {
-  /** Adds a voter. It is a learner until it has caught up, and may already be one. */
+  /**
+   * Adds a voter. The node is a learner until it has caught up. It may already be a learner when the operation begins.
+   */
   addMember: { readonly nodeId: number; readonly address: string };
   addLearner: { readonly nodeId: number; readonly address: string };
   removeMember: { readonly nodeId: number };
   /** Replaces a node by another one, which gets its role. The new node may already be a learner. */
   changeMember: { readonly from: number; readonly to: { readonly nodeId: number; readonly address: string } };
-  /** Makes a learner that has caught up a voter. */
+  /** Turns a learner that has caught up into a voter. */
   promote: { readonly nodeId: number };
   demote: { readonly nodeId: number };
   /** Changes the address of a node, which keeps its disk. */
   changeAddress: { readonly nodeId: number; readonly address: string };
   /** Replaces the whole membership. */
   changeMembership: { readonly target: Target };
-  /** Returns from a joint configuration to its old side. */
+  /** Undoes an unfinished change: returns from a joint configuration to its old members. */
   takeBack: object;
 }
 
@@ -50,8 +52,8 @@ export const targetOf = (configuration: Configuration, operation: MembershipOper
 };
 
 /**
- * Checks only the form, since callers in JavaScript may pass anything. `targetOf` checks nodes and addresses against
- * the configuration.
+ * Checks that a value has the form of an operation, since callers in JavaScript may pass anything. `targetOf` later
+ * checks its nodes and addresses against the configuration.
  *
  * @throws GaiosError INVALID_ARGUMENT
  */
@@ -67,7 +69,10 @@ export const requireOperation = (operation: unknown): void => {
 const NOT_BOOTSTRAPPED =
   'the group is not bootstrapped yet: bootstrapping it needs all the voters named in the options; readBarrier waits for it';
 
-/** Allows only one change at a time. A joint configuration must first be left, by the leader or by `takeBack`. */
+/**
+ * Throws unless the operation may start now. Only one change runs at a time, so a joint configuration must first be
+ * left, by the leader or by `takeBack`.
+ */
 const requireCalm = (configuration: Configuration, { kind }: MembershipOperation): void => {
   const { version, outgoing } = configuration;
   if (version === 0) throw new GaiosError('CHANGE_UNDER_WAY', NOT_BOOTSTRAPPED, { facts: { version } });
@@ -107,7 +112,10 @@ const known = (now: Target, nodeId: number): TargetMember => {
   return member;
 };
 
-/** The node may already be a learner at the same address, because an earlier call did not finish. */
+/**
+ * Adds a member. If the node is already a learner at the same address, because an earlier call did not finish, it only
+ * gets the new role.
+ */
 const joined = (now: Target, member: TargetMember): Target => {
   const present = find(now, member.nodeId);
   const isWaiting = present?.role === 'learner' && isSameAddress(present.address, member.address);
@@ -119,7 +127,8 @@ const added = (now: Target, member: TargetMember): Target => {
   const present = find(now, member.nodeId);
   if (present === undefined) return [...now, member];
   const { nodeId, role, address } = present;
-  // An addition with a mistyped address leaves a learner behind.
+  // If the node is a learner at another address, explain how to correct that. An earlier addition with a mistyped
+  // address leaves such a learner behind.
   const detail =
     role === 'learner' && !isSameAddress(address, member.address)
       ? `node ${nodeId} is already a learner, at ${address}. If that address is wrong, correct it with \`gaios member move ${nodeId} ADDRESS\` or changeAddress, and repeat the change`

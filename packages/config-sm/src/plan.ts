@@ -11,7 +11,7 @@ import { targetOf, type MembershipOperation } from './operations.ts';
 import { isMet, sidesOf, type SideQuorum } from './quorums.ts';
 import { stepsTo, takingBack, type Step, type StepKind } from './steps.ts';
 
-/** One configuration on the way. */
+/** One of the configurations that the group passes through during a change. */
 export interface Stage {
   /** The step that leads to this configuration, or `now`. */
   readonly after: 'now' | StepKind;
@@ -23,7 +23,7 @@ export interface Stage {
   readonly counted: readonly number[];
   /** Whether the counted voters are a quorum. */
   readonly holds: boolean;
-  /** The voters whose failure would each break the quorum. */
+  /** The voters that the quorum cannot do without: the failure of any one of them would break it. */
   readonly critical: readonly number[];
 }
 
@@ -80,7 +80,8 @@ const stageOf = (after: Stage['after'], at: Sides, good: ReadonlySet<number>): S
 };
 
 /**
- * Only `promote` is refused if the node is not ready: whoever asks for it claims that it is. All other operations wait.
+ * Refuses a `promote` whose learner is not ready, because whoever asks for a promotion claims that the learner is
+ * ready. All other operations wait for their nodes instead.
  */
 const promotionRefusal = (
   operation: MembershipOperation,
@@ -93,7 +94,10 @@ const promotionRefusal = (
   return [new GaiosError('LEARNER_BEHIND', undefined, { facts: { ...node } })];
 };
 
-/** Without a quorum now, nothing can be changed. Without a quorum later, nothing could be changed back. */
+/**
+ * Returns a refusal for each stage that would lack a live quorum. Without a quorum now, nothing can be changed. Without
+ * a quorum later, nothing could be changed back.
+ */
 const quorumRefusals = (stages: readonly Stage[], steps: readonly Step[]): GaiosError[] =>
   (steps.length === 0 ? [] : stages)
     .filter(({ holds }) => !holds)
@@ -109,8 +113,8 @@ export interface Unmet {
 }
 
 /**
- * Returns undefined if the step can be taken now. Even a forced step gives nobody a vote without a disk that could
- * vote: that vote might be needed for the change that binds its disk.
+ * Returns what a step still waits for, or undefined if it can be taken now. Even a forced step waits until each new
+ * voter has a usable bound disk. Otherwise that node's vote might be needed for the very change that binds its disk.
  */
 export const unmetOf = (
   configuration: Configuration,
@@ -132,8 +136,8 @@ export const unmetOf = (
 };
 
 /**
- * Whether the member could vote: a disk is bound to it, and it does not answer with another one. In that case, the
- * bound disk may be lost.
+ * Whether the member has a bound disk that could vote. That is not the case if the node answers with another disk,
+ * since the bound disk may then be lost.
  */
 const couldVote = (member: Member, facts: GroupFacts): boolean => {
   const { answers, bound } = report(member, facts);
@@ -148,7 +152,7 @@ export const executedAt = (configuration: Configuration, { nodes }: GroupFacts):
   const { members, version } = configuration;
   const has = (nodeId: number, storageId: string): boolean => {
     const known = nodes.get(nodeId);
-    // If the node answers with another disk, what the bound one had executed is gone.
+    // Count a node only if it answers with its bound disk. Otherwise whatever the bound disk had executed is gone.
     return known !== undefined && known.storageId === storageId && known.executedUpTo >= version;
   };
   const voters = new Set(voterIds(members));

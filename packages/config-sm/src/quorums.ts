@@ -5,7 +5,10 @@
 
 import { voterIds, type Sides } from './members.ts';
 
-/** A majority of one side. A joint configuration needs one of each side. */
+/**
+ * The voters of one side of a configuration, and how many of them are a majority. A joint configuration has two sides,
+ * and needs a majority of each.
+ */
 export interface SideQuorum {
   readonly voters: readonly number[];
   readonly needed: number;
@@ -21,18 +24,22 @@ export const isMet = (sides: readonly SideQuorum[], nodes: ReadonlySet<number>):
   sides.every(({ voters, needed }) => voters.filter((nodeId) => nodes.has(nodeId)).length >= needed);
 
 /**
- * Whether each quorum of one configuration shares a voter with each quorum of the other. This looks only for a side of
- * one and a side of the other whose majorities always intersect. Quorums of joint configurations may intersect without
- * that, but no step relies on it.
+ * Whether each quorum of `before` shares a voter with each quorum of `after`. The test is conservative: it only looks
+ * for one side of each configuration such that their majorities always intersect. Quorums of joint configurations may
+ * intersect without such a pair, but no step relies on that.
  */
 export const quorumsMeet = (before: Sides, after: Sides): boolean =>
   sidesOf(before).some((old) => sidesOf(after).some((next) => majoritiesMeet(old, next)));
 
-/** Two majorities always intersect if there are too few voters for both without a common one. */
+/**
+ * Whether a majority of `a` and a majority of `b` always share a voter. They do if there are too few voters to form
+ * both majorities without a common voter.
+ */
 const majoritiesMeet = (a: SideQuorum, b: SideQuorum): boolean => {
   const onlyA = a.voters.filter((nodeId) => !b.voters.includes(nodeId)).length;
   const onlyB = b.voters.filter((nodeId) => !a.voters.includes(nodeId)).length;
   const shared = a.voters.length - onlyA;
-  // The fewest shared voters that each majority needs.
+  // Each majority first uses its exclusive voters, and takes the rest from the shared voters. They overlap if they need
+  // more shared voters than exist.
   return Math.max(0, a.needed - onlyA) + Math.max(0, b.needed - onlyB) > shared;
 };

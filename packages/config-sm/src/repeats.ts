@@ -1,4 +1,7 @@
-/** What remains to be done of an operation that is repeated in all groups, because it did not finish in some. */
+/**
+ * Works out what remains to be done in each group when an operation on all groups is repeated, because it did not
+ * finish in some of them.
+ */
 
 import { isSameAddress } from '@gaios/sm-base';
 import { find, toTarget, type Sides, type Target } from './members.ts';
@@ -12,7 +15,8 @@ export const restOf = (
 ): MembershipOperation | undefined => {
   const isThere = ({ nodeId, address }: OperationMap['addMember'], role: string): boolean =>
     isSameAddress(find(members, nodeId)?.address, address) && find(members, nodeId)?.role === role;
-  // The configuration is joint. The call itself decides what to do about the change that is under way.
+  // In a joint configuration, return the operation unchanged. The call that runs it decides what to do about the change
+  // that is under way.
   if (outgoing !== undefined) return operation;
   switch (operation.kind) {
     case 'addMember':
@@ -21,7 +25,7 @@ export const restOf = (
       return isThere(operation, 'learner') ? undefined : operation;
     case 'removeMember':
     case 'changeAddress':
-      // Not every group has to run on every node.
+      // There is nothing to do in a group that lacks the node. Not every group has to run on every node.
       return isAbsent(members, operation.nodeId) ? undefined : operation;
     case 'changeMember':
       return restOfReplacement(members, operation);
@@ -32,11 +36,14 @@ export const restOf = (
     case 'changeMembership':
       break;
   }
-  // These calls notice themselves that there is nothing to do.
+  // Return the other operations unchanged. They notice by themselves if there is nothing to do.
   return operation;
 };
 
-/** An invalid id is left to the operation, which refuses it. */
+/**
+ * Whether a valid node id is not among the members. An invalid id does not count as absent, so that the operation runs
+ * and refuses it.
+ */
 const isAbsent = (members: Target, nodeId: number): boolean =>
   isNodeId(nodeId) && find(members, nodeId) === undefined;
 
@@ -55,8 +62,8 @@ const restOfReplacement = (
 };
 
 /**
- * Whether the operation names only nodes that none of these groups has, although it would leave one there. That is a
- * mistake, and no repetition.
+ * Whether a change of address or a replacement names only nodes that none of these groups has. If such an operation had
+ * run before, one of its nodes would be a member. So it is a mistake, and not a repetition.
  */
 export const isForStranger = (groups: readonly Sides[], operation: MembershipOperation): boolean => {
   const has = (nodeId: number): boolean => groups.some(({ members }) => find(members, nodeId) !== undefined);

@@ -1,8 +1,8 @@
 /**
- * The way from one membership to another, as a series of configurations. The quorums of neighbouring ones intersect.
- * New nodes learn first. A single voter is added or removed by one change. Larger changes, and any that end the
- * leader's own vote, pass through a joint configuration, in which a leader that has to go hands over
- * (docs/internals/subsystems.md, "The steps of a change").
+ * Plans the steps from one membership to another, as a series of configurations. The quorums of consecutive
+ * configurations intersect. New nodes first join as learners. A single voter is added or removed by one change. Larger
+ * changes, and any change that takes away the leader's own vote, pass through a joint configuration, during which a
+ * leader that has to go hands over (docs/internals/subsystems.md, "The steps of a change").
  */
 
 import { InvariantViolation } from '@gaios/sm-base';
@@ -35,7 +35,7 @@ export interface Step extends Sides {
   readonly ready: readonly number[];
 }
 
-/** Returns an empty list if there is nothing to do. */
+/** Returns the steps that lead from a configuration to the target, or an empty list if there is nothing to do. */
 export const stepsTo = (from: Sides, target: Target, leader: number): Step[] => {
   if (from.outgoing === undefined) return fromSettled(toTarget(from.members), toTarget(target), leader);
   return [
@@ -58,7 +58,10 @@ const fromSettled = (now: Target, target: Target, leader: number): Step[] => {
   return [...first, ...change(prepared, target, leader)];
 };
 
-/** Adds the new nodes as learners, keeps the nodes that will go, and changes the addresses. */
+/**
+ * Returns the members after the `prepare` step: new nodes are added as learners, addresses are updated, and nobody is
+ * removed yet.
+ */
 const prepare = (now: Target, target: Target): Target =>
   toTarget([
     ...now.map((member) => ({ ...member, address: find(target, member.nodeId)?.address ?? member.address })),
@@ -87,9 +90,9 @@ const leaving = (members: Target, outgoing: Target, leader: number): Step[] => {
 };
 
 /**
- * The change that a step proposes. Its members keep the disks that are bound to them. New ones have none yet.
+ * Builds the change that a step proposes. Existing members keep their bound disks, and new members have no disk yet.
  *
- * @throws InvariantViolation if its quorums need not intersect those of `from`
+ * @throws InvariantViolation if the new quorums need not intersect the quorums of `from`
  */
 export const changeFor = (from: Configuration, { members, outgoing }: Sides): ConfigurationChange => {
   if (!quorumsMeet(from, { members, ...(outgoing && { outgoing }) })) {
@@ -110,8 +113,9 @@ export const changeFor = (from: Configuration, { members, outgoing }: Sides): Co
 };
 
 /**
- * Binds another disk to a node, on both sides of a joint configuration. This is the only change after which a quorum
- * need not share a disk with each quorum before it. They still share a voter, and rule 4 does not need more.
+ * Builds the change that binds another disk to a node, on both sides of a joint configuration. This is the only change
+ * after which a quorum need not share a disk with each earlier quorum. The quorums still share a voter, and rule 4 does
+ * not need more.
  */
 export const rebindingOf = (from: Configuration, nodeId: number, storageId: string): ConfigurationChange => {
   const { gid, version: fromVersion, members, outgoing } = from;
@@ -126,8 +130,9 @@ export const rebindingOf = (from: Configuration, nodeId: number, storageId: stri
 };
 
 /**
- * Binds the former disk of one of the nodes in `ready`; undefined: no such node is ready. The node must have
- * executed the present configuration. Before that, old news of its removal could still make it delete its replica.
+ * Builds the change that binds the former disk of one of the nodes in `ready` again, or returns undefined if no such
+ * node qualifies. The disk must be in `allowed`, and its node must have executed the present configuration. Before
+ * that, outdated news of its removal could still make the node delete its replica.
  */
 export const readmissionOf = (
   from: Configuration,

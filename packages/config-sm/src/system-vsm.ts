@@ -1,11 +1,12 @@
 /**
  * The membership of a group, as a state machine of that group (phxpaxos: SystemVSM). The core applies the same changes
- * earlier, when it concludes the instance, because it counts votes by them (rule 4). This machine executes them in
- * their turn, from values that are on disk. So its state and its callback are never ahead of the disk.
+ * earlier, when it concludes the instance, because it needs them to count votes (rule 4). This machine executes them in
+ * log order with all other operations, from values that are on disk. So its state and its callback are never ahead of
+ * the disk.
  *
- * It must be given every value for it, even those that exactly-once execution would skip. The core does not know the
- * exactly-once table, and has applied them, too. A repeated change has no effect, since it names the version that it
- * was made from.
+ * The executor must pass every change to this machine, even one that exactly-once execution would skip. The core does
+ * not know the exactly-once table, and has applied such a change, too. A repeated change has no effect, since it names
+ * the version that it was made from.
  */
 
 import { StateMachine, SYSTEM_SM_ID, type ExecuteContext } from '@gaios/sm-base';
@@ -29,8 +30,9 @@ export type ChangeResult =
     };
 
 /**
- * Must not throw. `members` has both sides of a joint configuration. `isLoaded`: the configuration comes from a
- * checkpoint, so earlier ones may not have been reported.
+ * The callback for each new membership. It must not throw. `members` includes both sides of a joint configuration.
+ * `isLoaded` means that the configuration comes from a checkpoint, so earlier configurations may not have been
+ * reported.
  */
 export type MembershipChangeHandler = (
   groupIdx: number,
@@ -43,7 +45,7 @@ export type MembershipChangeHandler = (
 export interface SystemVSMOptions {
   readonly groupIdx: number;
   readonly initialMembers: readonly Member[];
-  /** Which group under its index this is; default: the first. */
+  /** The incarnation number of the group (`Configuration.life`). Default: the first incarnation. */
   readonly life?: number;
   readonly rules: CoreRules;
   /**
@@ -70,7 +72,7 @@ export class SystemVSM extends StateMachine<ChangeResult> {
     this.#configuration = options.rules.initialConfiguration(options.initialMembers, options.life);
   }
 
-  /** As of the last executed change. */
+  /** The configuration as of the last executed change. */
   get configuration(): Configuration {
     return this.#configuration;
   }

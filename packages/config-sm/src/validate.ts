@@ -68,7 +68,7 @@ const requireDistinct = (members: Target): void => {
   }
 };
 
-/** Host names are case-insensitive. */
+/** Normalizes an address for comparison. The result is in lower case, since host names are case-insensitive. */
 const canonical = (address: string): string => {
   const parsed = parseAddress(address);
   return (parsed === undefined ? address : formatAddress(parsed)).toLowerCase();

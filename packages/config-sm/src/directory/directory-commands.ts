@@ -12,30 +12,31 @@ import { isNodeId, isTarget, NODE_ID_MAX, requireTarget } from '../validate.ts';
 
 /** Limit for the name of a kind. The kind determines which state machines a group has. */
 export const GROUP_KIND_LENGTH_MAX = 64;
-/** The directory is kept by every node, so it must not grow too long. */
+/** The most kinds that a node may announce. Every node keeps the directory, so it must stay small. */
 export const GROUP_KINDS_MAX = 256;
 export const GROUP_IDX_MAX = 65_535;
 
-/** The incarnation of a group that is to end. */
+/** Identifies the incarnation of a group that a command is to destroy. */
 interface Ending {
   readonly groupIdx: number;
-  /** The gid of the group to end, or 0 for whatever gid it has. */
+  /** The gid of the group, or 0 to match any gid. */
   readonly gid: number;
   /**
-   * `GroupEntry.life`. It tells incarnations apart while the directory does not know the gid of an initial group.
-   * Absent: whatever incarnation the group is in.
+   * The incarnation number (`GroupEntry.life`). It tells incarnations apart while the directory does not know the gid
+   * of an initial group. If it is absent, any incarnation matches.
    */
   readonly life?: number;
 }
 
 export interface DirectoryCommandMap {
   /**
-   * Lists the groups 0 … groupCount-1 that were bootstrapped with the cluster. Only the first such command has an effect.
+   * Initializes the directory with the groups 0 … groupCount-1, which were bootstrapped with the cluster. Only the
+   * first such command has an effect.
    */
   found: { readonly groupCount: number; readonly members: Target };
   /**
-   * `gid`: drawn by the proposer. The group is bootstrapped with it, which tells it apart from other incarnations of the
-   * index.
+   * Creates a group. The proposer picks a random `gid`. The group is bootstrapped with this gid, which tells it apart
+   * from other incarnations of the same index.
    */
   create: {
     readonly groupIdx: number;
@@ -45,21 +46,32 @@ export interface DirectoryCommandMap {
     /** See `Configuration.founders` in the core. */
     readonly founders?: readonly Speaker[];
   };
-  /** Ends a group: it accepts no more proposals, and its members drain it. */
+  /**
+   * Begins to destroy a group: it accepts no more proposals, and its members finish its remaining work (they drain it).
+   */
   destroy: Ending;
-  /** Slots are about to move from or to the group. From now on it cannot be destroyed. */
+  /** Marks a group as one that can never be destroyed, because slots are about to move from or to it. */
   keep: { readonly groupIdx: number };
-  /** Sets `GroupEntry.compared`. Under the same gid, it can only end disputes. So a late command does no harm. */
+  /**
+   * Records which slots of the group another group claims as well (`GroupEntry.compared`). A further command with the
+   * same gid can only remove slots from that list, so a late command does no harm.
+   */
   compared: {
     readonly groupIdx: number;
     readonly gid: number;
     readonly disputed: readonly (readonly [smId: number, slot: number])[];
   };
-  /** A member has no work of the group left. When all members have said so, the group's data may be deleted. */
+  /**
+   * Reports that a member has finished all its work for a group that is being destroyed. When all members have
+   * reported, the group's data may be deleted.
+   */
   drained: Ending & { readonly nodeId: number };
-  /** The group's data may be deleted, even if some members have not reported `drained`. */
+  /**
+   * Completes the destruction of a group, even if some members have not reported `drained`. Its data may then be
+   * deleted.
+   */
   drop: Ending;
-  /** The members of a group as of this version, as decided by the group's own log. */
+  /** Records the members that a group has at this version. The group's own log has decided them. */
   update: {
     readonly groupIdx: number;
     readonly gid: number;
@@ -68,11 +80,14 @@ export interface DirectoryCommandMap {
     /** The gids that the group had before offline repairs (`Configuration.formerEras` in the core). Absent: none. */
     readonly formerGids?: readonly number[];
   };
-  /** The kinds of groups for which a node has state machines. Without `kinds`, it accepts every kind. */
+  /** Records the kinds of groups for which a node has state machines. Without `kinds`, the node accepts every kind. */
   announce: { readonly nodeId: number; readonly kinds?: readonly string[] };
-  /** Stops the changes that a cluster with `discover` makes by itself, or lets them go on. */
+  /** Pauses or resumes the autopilot, which changes the members of a cluster with `discover`. */
   pause: { readonly isPaused: boolean };
-  /** Whether the cluster itself is about to remove the node with this disk from group 0. */
+  /**
+   * Adds a disk to `AutopilotState.forgotten`, because the autopilot is about to remove its node from group 0. With
+   * `isForgotten: false`, it takes the disk off that list again.
+   */
   forget: { readonly storageId: string; readonly isForgotten: boolean };
 }
 
@@ -81,7 +96,11 @@ export type DirectoryCommand = {
   [K in DirectoryCommandKind]: { readonly op: K } & DirectoryCommandMap[K];
 }[DirectoryCommandKind];
 
-/** @throws GaiosError for what can never be executed: INVALID_ARGUMENT, or as for a membership */
+/**
+ * Validates and encodes a command.
+ *
+ * @throws GaiosError INVALID_ARGUMENT if the command is invalid, or the errors of `requireTarget` if its members are
+ */
 export const encodeCommand = (command: DirectoryCommand): Uint8Array => {
   const problem = problemOf(command);
   if (problem !== undefined) throw new GaiosError('INVALID_ARGUMENT', problem, { facts: { ...command } });
@@ -133,14 +152,17 @@ const checks: Checks = {
     (areGids(command['formerGids']) ? undefined : 'former gids are integers'),
 };
 
-/** Describes what is wrong with a command, apart from its members; undefined: nothing. */
+/** Describes what is wrong with a command, or returns undefined if it is valid. It does not check the members. */
 export const problemOf = (command: unknown): Problem => {
   const op = isRecord(command) ? command['op'] : undefined;
   if (!isRecord(command) || typeof op !== 'string' || !Object.hasOwn(checks, op)) return 'no such command';
   return checks[op as DirectoryCommandKind](command);
 };
 
-/** Group 0 holds the directory. It can be neither created nor destroyed. */
+/**
+ * Checks the group index of a command. Most commands must not name group 0, which holds the directory and can be
+ * neither created nor destroyed.
+ */
 const indexProblem = ({ op, groupIdx }: Readonly<Record<string, unknown>>): Problem => {
   const min = op === 'update' || op === 'compared' ? 0 : 1;
   if (isCount(groupIdx) && groupIdx >= min && groupIdx <= GROUP_IDX_MAX) return undefined;
@@ -186,6 +208,6 @@ export const isComparison = (value: unknown): boolean =>
   Array.isArray(value['disputed']) &&
   value['disputed'].every((each) => Array.isArray(each) && each.length === 2 && each.every(isCount));
 
-/** The list may be absent. */
+/** Whether the value is a list of gids, or undefined. */
 export const areGids = (gids: unknown): boolean =>
   gids === undefined || (Array.isArray(gids) && gids.every(isCount));

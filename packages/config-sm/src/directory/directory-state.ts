@@ -1,6 +1,7 @@
 /**
  * The state of the directory of groups, as a pure function of the log of group 0. The entry of a destroyed group
- * remains. So the next group under the same index is another incarnation, and messages of the old one are refused.
+ * remains, so that the next group under the same index gets a new incarnation number, and messages of the old group are
+ * refused.
  */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
@@ -35,18 +36,26 @@ export interface GroupEntry {
   readonly kind: string;
   /** The gids of earlier generations, which were ended by offline repairs. Absent: none. */
   readonly formerGids?: readonly number[];
-  /** While the group is draining: the members that have no work of it left. */
+  /** While the group is draining: the members that have finished all their work for it. */
   readonly drained?: readonly number[];
-  /** It may own slots that have moved, or know where they are. */
+  /**
+   * Set if slots have moved from or to the group. It then cannot be destroyed, since it may own such slots, or know
+   * where they went.
+   */
   readonly hasSlots?: true;
-  /** After a repair or a restore: the slots that another group owns, too, as found when this group had that gid. */
+  /**
+   * The result of comparing the owners of slots after a repair or a restore. `disputed` lists the slots that another
+   * group claims as well, and `gid` is the gid that this group had at the comparison.
+   */
   readonly compared?: {
     readonly gid: number;
     readonly disputed: readonly (readonly [smId: number, slot: number])[];
   };
 }
 
-/** Whether the group was created, and has not reported its bootstrap. Until then, `createGroup` does not succeed. */
+/**
+ * Whether the group was created, and has not reported its bootstrap yet. `createGroup` succeeds only after that report.
+ */
 export const awaitsBootstrap = ({ life, version }: Pick<GroupEntry, 'life' | 'version'>): boolean =>
   life > 0 && version === 0;
 
@@ -57,10 +66,13 @@ export interface Announcement {
   readonly kinds?: readonly string[];
 }
 
-/** What a cluster that manages itself must remember through changes of its leader. */
+/** The state of the autopilot that must survive a change of the leader of group 0. */
 export interface AutopilotState {
   readonly isPaused: boolean;
-  /** The last disks that the cluster has removed by itself, oldest first. An operator has removed all other former disks. */
+  /**
+   * The disks that the autopilot has most recently removed, oldest first. Any other former disk counts as removed by an
+   * operator.
+   */
   readonly forgotten: readonly string[];
 }
 
@@ -72,11 +84,12 @@ export interface DirectoryState {
   readonly entries: ReadonlyMap<number, GroupEntry>;
   readonly announced: ReadonlyMap<number, Announcement>;
   /**
-   * The disks that may bootstrap each group that has not reported its bootstrap yet. No command depends on these, and a
-   * node that has run Gaios 0.5.0 may lack them. So they are no part of the entries, which replicas compare.
+   * For each group that has not reported its bootstrap yet, the disks that may bootstrap it. They are kept outside
+   * `entries`, because replicas compare the entries, and a node that has run Gaios 0.5.0 may lack these disks. No
+   * command depends on them.
    */
   readonly founders?: ReadonlyMap<number, readonly Speaker[]>;
-  /** Replicas do not compare this either, since a node that has run Gaios 0.8.0 may lack it. */
+  /** The state of the autopilot. Replicas do not compare it, since a node that has run Gaios 0.8.0 may lack it. */
   readonly autopilot?: AutopilotState;
 }
 
@@ -114,7 +127,7 @@ export const executeCommand = (
 
 const executions: Executions = {
   found: (entries, { groupCount, members }) => {
-    // Each leader of group 0 may have proposed this, perhaps with different values. The first one counts.
+    // Only the first `found` counts. Each leader of group 0 may have proposed one, perhaps with different values.
     if (entries.size > 0) return refused('GROUP_EXISTS', { groupCount: entries.size });
     const rows = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
     return done(...rows.map((groupIdx) => newborn({ groupIdx, gid: 0, members, kind: '' }, 0)));
@@ -124,7 +137,8 @@ const executions: Executions = {
     const last = entries.get(groupIdx);
     if (last?.state === 'live') return refused('GROUP_EXISTS', { groupIdx, gid: last.gid });
     if (last?.state === 'draining') return refused('GROUP_DRAINING', { groupIdx, gid: last.gid });
-    // Messages of the old incarnation must be distinguishable from those of the new one.
+    // Refuse the gid of the previous incarnation, since its messages must be distinguishable from those of the new
+    // group.
     if (last?.gid === gid) return refused('INVALID_ARGUMENT', { groupIdx, gid });
     const nodeIds = members.map(({ nodeId }) => nodeId).filter((id) => !takes(announced.get(id), kind));
     if (nodeIds.length > 0) return refused('UNKNOWN_KIND', { groupIdx, kind, nodeIds });
@@ -176,12 +190,12 @@ const executions: Executions = {
     if (entry === undefined || entry.state === 'destroyed' || !(isRepaired || isMeant(entry, gid))) {
       return refused('UNKNOWN_GROUP', { groupIdx, gid });
     }
-    // Versions of different generations cannot be compared, since a repaired group may continue from an earlier
-    // instance.
+    // Refuse an outdated report, unless the group was repaired since. Versions of different generations cannot be
+    // compared, since a repaired group may continue from an earlier instance.
     if (!isRepaired && version <= entry.version) {
       return refused('VERSION_CONFLICT', { groupIdx, expected: version, actual: entry.version });
     }
-    // An initial group gets its gid when it is bootstrapped. Its first report tells the directory.
+    // Take the gid from the report if the entry has none. An initial group gets its gid only when it is bootstrapped.
     const changed = { ...entry, version, members };
     if (isRepaired) return done({ ...changed, gid, formerGids });
     return done({ ...changed, gid: entry.gid === 0 ? gid : entry.gid });
@@ -210,7 +224,10 @@ const destroyed = (entry: GroupEntry): GroupEntry => {
   return { groupIdx, gid, life, state: 'destroyed', version, members, kind };
 };
 
-/** A gid of 0 means that it is not known yet, on either side. */
+/**
+ * Whether a command's gid and incarnation number refer to this entry. A gid of 0, in the command or in the entry, is
+ * not known yet and matches any gid.
+ */
 const isMeant = (entry: GroupEntry, gid: number, life = entry.life): boolean =>
   life === entry.life && (gid === 0 || entry.gid === 0 || entry.gid === gid);
 
@@ -243,7 +260,7 @@ export const encodeDirectory = ({
     ...(autopilot.isPaused || autopilot.forgotten.length > 0 ? { autopilot } : {}),
   });
 
-/** An encoded directory without `founders` and `autopilot`. What is left is equal on all replicas. */
+/** Returns an encoded directory without `founders` and `autopilot`, so that the bytes are equal on all replicas. */
 export const comparableDirectory = (bytes: Uint8Array): Uint8Array => {
   const { founders, autopilot, ...rest } = fromBytes(bytes) ?? {};
   return founders === undefined && autopilot === undefined ? bytes : toBytes(rest);

@@ -23,13 +23,13 @@ export type DirectoryResult = DirectoryChange;
 
 export interface DirectoryOptions {
   /**
-   * The instance of group 0 up to which the log on disk is executed again at the start of the process. `started`
-   * reports the result of these changes.
+   * The instance of group 0 up to which the log on disk is replayed at the start of the process. Changes up to it are
+   * not reported one by one. `started` reports their result.
    */
   readonly replayedUpTo: number;
   /**
-   * Called for each entry that is new or has changed: for live changes in order, and at the start and after a
-   * checkpoint for all entries that differ from those reported before.
+   * Called for each entry that is new or has changed. Normally it is called once for each change, in order. After the
+   * start and after loading a checkpoint, it is called for every entry that differs from what was reported before.
    */
   readonly onGroup: (entry: GroupEntry) => void;
 }
@@ -71,7 +71,10 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
     return this.#announced.get(nodeId);
   }
 
-  /** The disks that may bootstrap a group; undefined: it is bootstrapped, or bootstrapping it takes all voters. */
+  /**
+   * Returns the disks that may bootstrap a group. Returns undefined if the group is already bootstrapped, or if its
+   * bootstrap needs all voters.
+   */
   founders(groupIdx: number): readonly Speaker[] | undefined {
     return this.#founders.get(groupIdx);
   }
