@@ -1,4 +1,4 @@
-/** What the other packages of Gaios need of this one. Any release may change it. */
+/** The exports that only other packages of Gaios use. Any release may change them. */
 
 export {
   addResult,
