@@ -7,7 +7,7 @@
 import { GaiosError } from './errors.ts';
 
 export interface HostPort {
-  /** Without brackets. */
+  /** The host name or IP address. An IPv6 address has no brackets here. */
   readonly host: string;
   readonly port: number;
 }
@@ -15,7 +15,7 @@ export interface HostPort {
 const PORT_MAX = 65_535;
 /** The longest DNS name (RFC 1035). */
 const HOST_LENGTH_MAX = 253;
-/** As in RFC 1123, with `_` in addition, which container names use. */
+/** A host name as in RFC 1123. It may also contain `_`, which container names use. */
 const HOST_NAME = /^(?!-)[A-Za-z0-9_-]{1,63}(\.[A-Za-z0-9_-]{1,63})*\.?$/;
 const IPV4 = /^(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}$/;
 const IPV6_GROUP = /^[0-9A-Fa-f]{1,4}$/;
@@ -32,7 +32,8 @@ export function parseAddress(text: string): HostPort | undefined {
   if (port > PORT_MAX) return undefined;
   if (ipv6 !== undefined) return isIpv6(ipv6) ? { host: ipv6, port } : undefined;
   if (name === undefined || name.length > HOST_LENGTH_MAX || !HOST_NAME.test(name)) return undefined;
-  // Only digits and dots, but not an IPv4 address: more likely a typing error than a host name.
+  // Refuse a name of only digits and dots that is not an IPv4 address. It is more likely a typing error than a host
+  // name.
   if (/^[\d.]+$/.test(name) && !IPV4.test(name)) return undefined;
   return { host: name, port };
 }
@@ -46,7 +47,11 @@ export function isSameAddress(one: string | undefined, other: string | undefined
   return comparable(one) === comparable(other);
 }
 
-/** Other transports may have addresses of another form, in which case counts. It does in the name of an interface. */
+/**
+ * Normalizes an address for comparison, by putting its host in lower case. The interface name after `%` keeps its case.
+ * An address that cannot be parsed stays as it is, since other transports may have case-sensitive addresses of another
+ * form.
+ */
 const comparable = (address: string | undefined): string | undefined => {
   const parsed = typeof address === 'string' ? parseAddress(address) : undefined;
   if (parsed === undefined) return address;

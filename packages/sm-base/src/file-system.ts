@@ -31,11 +31,14 @@ export interface FileSystem {
   /** Removes a file, a link (not its target), or a folder with its contents. Not atomic. Ignores a missing path. */
   remove(path: string): Promise<void>;
   syncFolder(path: string): Promise<void>;
-  /** Returns the free bytes on the folder's volume. An absent method and Infinity both mean that they are unknown. */
+  /**
+   * Returns the free bytes on the folder's volume. If the method is absent or returns Infinity, the free space is
+   * unknown.
+   */
   freeBytes?(path: string): Promise<number>;
   /** Gives a file a second name, which must be new. Resolves with false if that is impossible, for whatever reason. */
   link?(from: string, to: string): Promise<boolean>;
-  /** Whether both are names of one file. False if one does not exist. */
+  /** Whether both paths are names of the same file. False if either does not exist. */
   isSameFile?(one: string, other: string): Promise<boolean>;
 }
 
@@ -48,6 +51,6 @@ export interface OpenFile {
   truncate(size: number): Promise<void>;
   size(): Promise<number>;
   sync(): Promise<void>;
-  /** Idempotent. */
+  /** Closes the file. It may be called more than once. */
   close(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** What editors and shells add to a secret that is kept in a file. */
+/** Strips the characters that editors and shells add to a secret that is kept in a file. */
 
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 /** Tab, line feed, carriage return and space. */

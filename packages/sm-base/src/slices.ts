@@ -28,7 +28,10 @@ export interface Slices {
   hold(): () => void;
 }
 
-/** Runs the steps. Returns a promise only if they have to pause, which never happens without `slices`. */
+/**
+ * Runs an iterator to its end, calling `slices.pause()` between its steps, and returns its result. It returns a promise
+ * only if it had to pause, which never happens without `slices`.
+ */
 export const inSlices = <T>(steps: Iterator<unknown, T>, slices: Slices | undefined): T | Promise<T> => {
   const slice = (): T | Promise<T> => {
     try {

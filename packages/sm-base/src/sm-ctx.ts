@@ -1,4 +1,7 @@
-/** An id with types (`SmId`), which any number fits. `R`: a result, `C`: `smCtx.ctx`, `Q`: a query, `A`: its answer. */
+/**
+ * An smId that carries the types of its machine (see `SmId`). Any plain number can be assigned to it. `R` is the result
+ * of `execute`, `C` the type of `smCtx.ctx`, `Q` a query, and `A` the answer to a query.
+ */
 export type TypedSmId<R, C, Q, A> = number & {
   readonly '~types'?: { readonly execute: (ctx: C) => R; readonly query: (query: Q) => A };
 };

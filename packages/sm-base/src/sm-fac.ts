@@ -1,11 +1,14 @@
-/** `SMFac`, and what it finds out about the state machines of a group. */
+/** `SMFac`, the registry of a group's state machines, and the checks that are made on each machine. */
 
 import { GaiosError } from './errors.ts';
 import { isSnapshotMachine, SnapshotStateMachine } from './snapshot-state-machine.ts';
 import { isTyped, RESERVED_SM_ID, StateMachine } from './state-machine.ts';
 import { printable } from './text.ts';
 
-/** Checked when a state machine is added, since a missing one would show only when it is first called. */
+/**
+ * The methods that every state machine must have. They are checked when the machine is added, since a missing method
+ * would otherwise show only when it is first called.
+ */
 const METHODS = ['execute', 'getCheckpointInstanceId'] as const;
 
 const whyInvalid = (machine: StateMachine, smId: number): string | undefined => {
@@ -18,20 +21,27 @@ const whyInvalid = (machine: StateMachine, smId: number): string | undefined => 
     return `a state machine must be an object whose smId is a number from 1 to ${RESERVED_SM_ID - 1}, not of type ${typeof smId}`;
   if (!Number.isInteger(smId) || smId < 1 || smId >= RESERVED_SM_ID)
     return `smId ${smId} is out of range: it must be from 1 to ${RESERVED_SM_ID - 1}`;
-  // Not by `instanceof`: the user's class may extend that of another copy of this package.
+  // Look for the methods instead of using `instanceof`, since the user's class may extend the `StateMachine` of another
+  // copy of this package.
   const missing = METHODS.find((name) => typeof machine[name] !== 'function');
   if (missing !== undefined)
     return `state machine ${smId} has no ${missing}(): extend StateMachine and implement execute()`;
   return cannotLoad(machine) ? `state machine ${smId} has beginSnapshot(), but no loadSnapshot()` : undefined;
 };
 
-/** Without this check, the mistake shows at a restart, when the log that the checkpoint covers is already deleted. */
+/**
+ * Whether the machine can make snapshots but cannot load them. Without this check, the mistake would show only at a
+ * restart, when the log that the checkpoint covers is already deleted.
+ */
 const cannotLoad = (machine: Partial<SnapshotStateMachine>): boolean =>
   typeof machine.beginSnapshot === 'function' &&
   machine.loadCheckpoint === SnapshotStateMachine.prototype.loadCheckpoint &&
   typeof machine.loadSnapshot !== 'function';
 
-/** The key under which an object that stands for a user's machine says whether that machine is atomic. */
+/**
+ * The key under which a proxy for a user's machine, such as one that runs on a thread, says whether that machine is
+ * atomic.
+ */
 export const IS_ATOMIC: unique symbol = Symbol.for('gaios.isAtomic');
 
 /**
@@ -57,7 +67,7 @@ export const isAtomic = (machine: StateMachine): boolean => {
 export class SMFac {
   readonly #groupIdx: number;
   readonly #machines = new Map<number, StateMachine>();
-  /** The machine that was last asked for: usually the next one as well. */
+  /** Caches the result of the last `get`, since the next call usually asks for the same machine. */
   #latest: StateMachine | undefined;
 
   /** `builtIn`: the state machines of Gaios itself, which have reserved ids. */
@@ -84,7 +94,7 @@ export class SMFac {
     this.#machines.set(smId, machine);
   }
 
-  /** @internal Only for a machine that has executed nothing. */
+  /** @internal Removes a machine. Use this only for a machine that has executed nothing. */
   remove(smId: number): void {
     this.#machines.delete(smId);
     this.#latest = undefined;
@@ -100,7 +110,7 @@ export class SMFac {
     return this.all().filter(({ smId }) => smId < RESERVED_SM_ID);
   }
 
-  /** In order of their ids, so that all replicas process them in the same order. */
+  /** All state machines in order of their ids, so that all replicas process them in the same order. */
   all(): StateMachine[] {
     return [...this.#machines.values()].toSorted((a, b) => a.smId - b.smId);
   }

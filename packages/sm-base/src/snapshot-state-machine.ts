@@ -22,8 +22,8 @@ export interface Snapshot {
   /** Releases the snapshot before its end was read. Also called after `bytes` has thrown. */
   abort(): void;
   /**
-   * For a snapshot with bytes in which equal replicas may differ. Called after the end was read. If it returns a digest,
-   * replicas compare that in place of the digest of `bytes`.
+   * Implement this if the bytes of a snapshot may differ between replicas with equal states. It is called after the end
+   * was read. If it returns a digest, replicas compare that digest in place of the digest of `bytes`.
    */
   comparable?(): SnapshotDigest | undefined;
 }
@@ -83,10 +83,11 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
     slices?: Slices,
     at?: StateContext,
   ): void | Promise<void> {
-    // If loading fails halfway, the state belongs to no instance.
+    // Forget the loaded instance first, since the state belongs to no instance if loading fails halfway.
     this.#loaded.delete(groupIdx);
     const loading = this.loadSnapshot(groupIdx, bytes, slices, at);
-    // In plain JavaScript, it may have returned anything, also a sign of failure, which the caller checks.
+    // Record the instance only if the load has not reported a failure. In plain JavaScript, `loadSnapshot` may return
+    // anything, so its result is passed on for the caller to check.
     const note = <T>(result: T): T => {
       if (!isFailedLoad(result)) this.#loaded.set(groupIdx, instanceId);
       return result;
@@ -95,7 +96,10 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
   }
 }
 
-/** Not by `instanceof`: the user's class may extend that of another copy of this package. */
+/**
+ * Whether a machine is a `SnapshotStateMachine`. It looks for the methods instead of using `instanceof`, since the
+ * user's class may extend the class of another copy of this package.
+ */
 export const isSnapshotMachine = (machine: StateMachine): machine is SnapshotStateMachine =>
   typeof (machine as Partial<SnapshotStateMachine>).beginSnapshot === 'function' &&
   typeof (machine as Partial<SnapshotStateMachine>).loadCheckpoint === 'function';

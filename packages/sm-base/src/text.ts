@@ -1,6 +1,9 @@
-/** Text that comes from outside: reading it as JSON or from variables, and showing it. */
+/**
+ * Helpers for text that comes from outside: parsing it as JSON, reading it from environment variables, and printing it
+ * safely.
+ */
 
-/** Far deeper than anything that Gaios writes. */
+/** The deepest nesting that `parseJson` accepts. It is far deeper than anything that Gaios writes. */
 const JSON_DEPTH_MAX = 32;
 
 /**
@@ -35,8 +38,8 @@ export const printable = (text: string): string =>
   );
 
 /**
- * The variables of Gaios and of AWS whose values are in quotes, without those quotes. `docker run --env-file` keeps the
- * quotes that a shell would remove.
+ * Returns the `GAIOS_` and `AWS_` environment variables whose values are in quotes, with the quotes removed. `docker
+ * run --env-file` keeps the quotes that a shell would remove.
  */
 export const unquotedVariables = (
   env: Readonly<Record<string, string | undefined>>,

@@ -6,21 +6,30 @@
 export interface Examiner {
   /** Opens the files. If they are too damaged for that, sets them aside, so that the machine begins empty. */
   open(): SetAside | undefined;
-  /** Calls `onSign` for each error that damage may have caused. A read error or the user's SQL can cause them, too. */
+  /**
+   * Calls `onSign` for each error that may be a sign of damage. It is only a sign, since a read error or the user's SQL
+   * can cause the same errors.
+   */
   watch(onSign: () => void): void;
-  /** Describes the damage of the present files, if there is any. Operations go on. Rejects if it cannot read them. */
+  /**
+   * Checks the present files while operations go on, and describes their damage, if there is any. Rejects if it cannot
+   * read the files.
+   */
   examine(): Promise<string | undefined>;
-  /** The same for the machine's folder in a checkpoint, which must have the state of that instance. */
+  /** Like `examine`, for the machine's folder in a checkpoint. The folder must hold the state as of `instanceId`. */
   examineCheckpoint(directory: string, instanceId: number): Promise<string | undefined>;
 }
 
 export interface SetAside {
-  /** Names the file, and what is wrong with it. */
+  /** A message that names the damaged file and says what is wrong with it. */
   readonly damage: string;
   readonly keptIn: string;
 }
 
-/** The key of a machine's method `(groupIdx) => Examiner`. Registered, for machines of another copy of Gaios. */
+/**
+ * The key of a machine's method `(groupIdx) => Examiner`. It uses `Symbol.for`, so that it also works for machines
+ * built with another copy of Gaios.
+ */
 export const EXAMINER: unique symbol = Symbol.for('gaios.examiner');
 
 export const examinerOf = (machine: object, groupIdx: number): Examiner | undefined =>

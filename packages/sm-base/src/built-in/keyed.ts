@@ -43,7 +43,7 @@ export interface KeysPage {
   readonly hasMore: boolean;
 }
 
-/** The types of a `KeyedStateMachine`, from which its handles take theirs. */
+/** Carries the types of a `KeyedStateMachine`, so that its handles can infer their types from it. */
 export interface KeyedTypes {
   readonly '~keyed': { readonly operation: Tagged; readonly query: Tagged; readonly results: unknown };
 }
@@ -55,5 +55,5 @@ export type ResultOf<Results, Type> = unknown extends Results
     ? Results[Type]
     : void;
 
-/** Any number. An `SmId` also tells its class. */
+/** An smId that also carries the class `M` of its machine as a type. Any plain number can be assigned to it. */
 export type KeyedSmId<M> = number & { readonly '~class'?: M };

@@ -1,12 +1,15 @@
-/** How a machine that comes with Gaios gives its one file to a checkpoint, without first making a copy of its own. */
+/** Lets a built-in state machine give its single file to a checkpoint, without first making a copy of that file. */
 
 export interface PinnedFile {
-  /** Its name in the checkpoint. */
+  /** The name of the file in the checkpoint. */
   readonly path: string;
   readonly instanceId: number;
-  /** Creates the file at this path by sharing its blocks. Resolves with false, and leaves no file, if that is impossible. */
+  /**
+   * Clones the file to this path by sharing its blocks (a reflink). Resolves with false, and leaves no file, if that is
+   * impossible.
+   */
   cloneTo(path: string): Promise<boolean>;
-  /** A piece is valid until the next one is requested. */
+  /** The contents of the file. Each piece is valid only until the next piece is requested. */
   readonly pieces: AsyncIterable<Uint8Array>;
 }
 

@@ -2,19 +2,28 @@
 
 import type { RequestId } from '../request.ts';
 
-/** What `node.propose` takes too. Only a command for a machine on bytes may have these. */
+/**
+ * The options of a handle's command that `node.propose` has as well. Only a command for a `StateMachine` may have them,
+ * and not one for a typed machine.
+ */
 export interface Conditions {
-  /** The caller's own id of the request. Such a command has no `sequence`. */
+  /** The caller's own id for the request. A command with such an id has no `sequence` in the handle's session. */
   readonly requestId?: RequestId | undefined;
   /** The version that the master of the request's group must have, or `OTHER_MASTER`. */
   readonly ifMasterVersion?: number | undefined;
   readonly confirm?: 'majority' | undefined;
 }
 
-/** No master has this version. It stands for one that is not known to belong to the request's group. */
+/**
+ * A value for `ifMasterVersion` that no master has, so that the condition fails. It replaces a version that the caller
+ * may have got from the master of another group.
+ */
 export const OTHER_MASTER = Number.MAX_SAFE_INTEGER;
 
-/** On both wires, such a command travels under a kind of its own, since the last release would ignore its conditions. */
+/**
+ * Whether a command has any condition. Such a command is sent as a separate kind of request, both by clients and
+ * between nodes, since the previous release would otherwise ignore its conditions.
+ */
 export const hasConditions = ({
   requestId,
   ifMasterVersion,

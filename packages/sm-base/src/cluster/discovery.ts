@@ -1,8 +1,14 @@
-/** What a node with the option `discover` needs besides the ports of ports.ts, before it has an id and afterwards. */
+/**
+ * The further ports that a node with the option `discover` needs, in addition to those of ports.ts. It uses them both
+ * before and after it has a node id.
+ */
 
 import type { LogStorage } from '../ports.ts';
 
-/** Questions between processes that need not be members. Both sides prove the cluster's name and credentials. */
+/**
+ * The network for discovery, over which processes that need not be members ask each other questions. Both sides prove
+ * that they have the cluster's name and credentials.
+ */
 export interface DiscoveryNetwork {
   /** The IP addresses of a host, of one family. Rejects if there are none. */
   resolve(host: string): Promise<readonly string[]>;
@@ -10,23 +16,23 @@ export interface DiscoveryNetwork {
   resolveSrv(name: string): Promise<readonly string[]>;
   /** Whether an interface of this computer has this IP address. */
   isOwn(ip: string): boolean;
-  /** The IP address from which this computer would reach that one. Undefined if there is no route. */
+  /** The local IP address from which this computer would reach `ip`. Undefined if there is no route. */
   sourceFor(ip: string): Promise<string | undefined>;
   /**
-   * Opens the port for peers, which the transport takes over when it starts, and closes when it closes. Rejects as
-   * `Transport.start` does, and may then be called with another address. `facts.code` is EADDRINUSE if the address is
-   * one of this computer.
+   * Opens the port for peers, and answers questions on it. The transport later takes the port over, and closes it when
+   * the transport closes. Rejects as `Transport.start` does, and may then be called with another address. `facts.code`
+   * is EADDRINUSE if the address belongs to this computer but is taken.
    */
   listen(address: string, answer: (question: string) => string): Promise<void>;
   /**
-   * Resolves with the answer, or with undefined if a node answers that runs without `discover`. Rejects with an error
-   * whose message says why there is no answer.
+   * Asks the process at this address a question, and resolves with the answer. Resolves with undefined if the node
+   * there runs without `discover`. Rejects with an error whose message says why there is no answer.
    */
   ask(address: string, question: string, timeoutMs: number): Promise<string | undefined>;
 }
 
 export interface DiscoveryOptions {
-  /** The addresses in the option `discover`. A certificate for one of their hosts stands for any node. */
+  /** The addresses in the option `discover`. A certificate for one of their hosts is accepted for any node id. */
   readonly shared: readonly string[];
   /** The option `address`. */
   readonly address: string | undefined;
@@ -36,31 +42,43 @@ export interface DiscoveryOptions {
 /** The key of the method by which the default transport gives its `DiscoveryNetwork`. */
 export const OPEN_DISCOVERY: unique symbol = Symbol('gaios.openDiscovery');
 
-/** A data folder whose node may not be known yet. */
+/** A data folder for which the node id may not be known yet. */
 export interface NodeFolder {
-  /** The node whose disk is in the folder. Undefined if there is no disk, or if it is about to be set aside. */
+  /**
+   * The id of the node whose disk is in the folder. Undefined if there is no disk, or if the disk is about to be set
+   * aside.
+   */
   nodeId(): number | undefined;
-  /** Whether the folder keeps a disk that was set aside, or is about to be. */
+  /** Whether the folder keeps a disk that was set aside, or a disk that is about to be set aside. */
   hasSetAside(): boolean;
-  /** Whether an empty node on this folder has waited for a cluster that exists. `noteMet` makes that true for good. */
+  /**
+   * Whether an empty node on this folder has ever met an existing cluster, and so must not bootstrap a new one.
+   * `noteMet` records that permanently.
+   */
   hasMet(): boolean;
   noteMet(): void;
   open(nodeId: number): Promise<LogStorage>;
-  /** Takes the disk that `build` makes below a new folder, and whose path it gives. After a crash, all of it is there, or none. */
+  /**
+   * Fills the folder with a disk that `build` creates. `build` gets a new working folder, and returns the path of the
+   * disk below it. After a crash, the folder has either the whole disk or none of it.
+   */
   fill?(build: (workplace: string) => Promise<string>): Promise<void>;
-  /** `nodeId` may lock the folder. This ends the lock, and so does `open`. */
+  /** Releases the lock that a call of `nodeId` may have taken on the folder. `open` releases it, too. */
   release?(): void;
 }
 
 export interface DiscoveryPorts {
   readonly network: DiscoveryNetwork;
   readonly folder: NodeFolder;
-  /** Calls `handOver` when the platform asks the process to stop. Returns the function that ends this. */
+  /** Calls `handOver` when the platform asks the process to stop. Returns a function that removes this handler. */
   readonly onStop: (handOver: () => Promise<void>) => () => void;
 }
 
-/** The address on record for a member whose address another node has taken. Nobody dials a host in `.invalid` (RFC 6761). */
+/**
+ * The placeholder address that is recorded for a member whose real address another node has taken. Nobody dials a host
+ * in `.invalid` (RFC 6761).
+ */
 export const vacatedAddress = (nodeId: number): string => `gone.invalid:${nodeId}`;
 
-/** The longest sentence that the nodes of such a cluster send each other. */
+/** The longest human-readable text that the nodes of a cluster with `discover` send each other, in characters. */
 export const SENTENCE_LENGTH_MAX = 1_000;

@@ -1,13 +1,15 @@
 /**
- * The order in which voters should lead a group if their priorities are equal. All nodes and commands compute the same
- * order. A group's own order spreads the leaders of groups with the same voters evenly, even when one node is gone. If the
- * voters differ, `preferredLeaders` says who goes before that order.
+ * Ranks the voters of a group as leaders, for the case that their priorities are equal. All nodes and commands compute
+ * the same ranking. Each group has a different ranking, so that groups with the same voters spread their leaders
+ * evenly, even when one node is gone. If the groups have different voters, the choice of `preferredLeaders` takes
+ * precedence over the ranking.
  */
 
 /**
- * The voters in the order of this group. The group's index, read in a mixed base, selects a permutation. Of consecutive
- * groups, each node is first in an equal share; of those, each other node is second in an equal share, and so on. A
- * hash would do for thousands of groups, but could easily put three groups on one of three nodes.
+ * Returns the voters of a group, the preferred leader first. The group's index, read as a number in a mixed base,
+ * selects a permutation of the voters. So among consecutive groups, each node ranks first equally often; among those
+ * groups, each other node ranks second equally often, and so on. A hash would do for thousands of groups, but could
+ * easily put three groups on one of three nodes.
  */
 export const inRank = (groupIdx: number, voters: readonly number[]): number[] => {
   const left = voters.toSorted((a, b) => a - b);
@@ -26,12 +28,13 @@ export interface VotedGroup {
 }
 
 /**
- * A voter for each group, such that the shares of the nodes are as equal as they can be. The result is empty if all groups
- * have the same voters. `groups` must be in order of index.
+ * Picks a leader for each group among its voters, so that the nodes lead as equal numbers of groups as possible. The
+ * result is empty if all groups have the same voters. `groups` must be in order of index.
  *
- * Each group begins with the first of its own order. Then the busiest node passes a group on, along the shortest chain of
- * nodes that ends at one with two groups less, until there is no such chain (an optimal semi-matching). Nodes run this on
- * their main thread, so the searches visit nodes, and not groups.
+ * Each group starts with its first voter according to `inRank`. Then the busiest node passes a group on, along the
+ * shortest chain of nodes that ends at a node with at least two groups fewer. This repeats until there is no such chain
+ * (an optimal semi-matching). The searches visit nodes and not groups, to be quick, since nodes run this on their main
+ * thread.
  */
 export const preferredLeaders = (groups: readonly VotedGroup[]): Map<number, number> => {
   const leaders = new Map<number, number>();
@@ -88,6 +91,9 @@ interface Share {
   readonly nodeId: number;
   /** How many groups the node leads. */
   count: number;
-  /** The groups that it has got, by the other voters. It may have passed some on since. */
+  /**
+   * For each other node, the groups that this node was given and that the other node could lead too. A list may still
+   * contain groups that this node has passed on since.
+   */
   readonly offers: Map<Share, VotedGroup[]>;
 }

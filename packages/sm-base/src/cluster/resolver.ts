@@ -1,9 +1,10 @@
 /**
- * Looks up host names, for nodes and clients. A lookup cannot be cancelled, and libuv runs only two at a time. If each dial
- * made its own, those for one slow name would pile up and delay all other names for minutes. So at most one lookup per
- * host is under way, and while it is late, the last good addresses are used.
+ * Looks up host names, for nodes and clients. A lookup cannot be cancelled, and libuv runs only two at a time. If each
+ * dial made its own lookup, the lookups for one slow name would pile up and delay all other names for minutes. So at
+ * most one lookup per host is under way, and while it is late, the last good addresses are used.
  *
- * Node.js always dials the first address of a name, even if the node there is frozen. So the addresses take turns.
+ * The resolver also rotates the addresses of a name, because Node.js always dials the first address, even if the node
+ * there is frozen.
  */
 
 import type { Clock } from '../ports.ts';
@@ -14,17 +15,23 @@ export interface HostAddress {
 }
 
 export interface Resolved {
-  /** In the order in which to dial them. Empty if the name has never been resolved. */
+  /** The addresses, in the order in which to dial them. Empty if the name has never been resolved. */
   readonly addresses: readonly HostAddress[];
-  /** Why the addresses are only the last good ones: the lookup is late, or has failed with this error. */
+  /**
+   * Set if `addresses` is the result of an earlier lookup, because the present lookup is late or has failed with this
+   * error.
+   */
   readonly problem?: 'late' | Error;
 }
 
 export interface LookupRequest {
   readonly name: string;
-  /** Whether the host has last good addresses. */
+  /** Whether an earlier lookup of this host has succeeded, so that there are addresses to fall back on. */
   readonly isKnown: boolean;
-  /** From this call on, dials wait for the lookup however long it takes. */
+  /**
+   * Turns off the fallback to earlier addresses for this lookup. After this call, dials wait for the lookup however
+   * long it takes.
+   */
   readonly insist: () => void;
   readonly done: (error: Error | null, addresses: readonly HostAddress[]) => void;
 }
@@ -43,7 +50,10 @@ interface Lookup {
 
 interface Host {
   lastGood: readonly HostAddress[];
-  /** The addresses that have had their turn, the latest last. A counter would not do, since the name server may rotate as well. */
+  /**
+   * The addresses that `passOver` has moved to the back, the latest last. A rotating index would not work, since the
+   * name server may rotate the addresses as well.
+   */
   passed: readonly string[];
   /** Set while a lookup is under way. */
   lookup?: Lookup | undefined;
@@ -60,7 +70,7 @@ export class Resolver {
     this.#ports = ports;
   }
 
-  /** Calls back once, and never before it has returned. Returns a function that cancels the call. */
+  /** Looks up a name. Calls `callback` once, and never synchronously. Returns a function that cancels the call. */
   resolve(name: string, callback: Waiter): () => void {
     const { clock } = this.#ports;
     const host = this.#hosts.get(name.toLowerCase()) ?? { lastGood: [], passed: [] };
@@ -83,7 +93,7 @@ export class Resolver {
     return cancel;
   }
 
-  /** Puts an address behind the others of its name. */
+  /** Moves an address to the back of the list for its name, so that the next dial tries another address first. */
   passOver(name: string, { address }: HostAddress): void {
     const host = this.#hosts.get(name.toLowerCase());
     if (host === undefined) return;
@@ -98,7 +108,8 @@ export class Resolver {
     const lookup = { lateAtMs, waiters: new Set<Waiter>() };
     let hasReturned = false;
     const done: LookupRequest['done'] = (error, addresses) => {
-      // A library or a test may have replaced `dns.lookup` with a function that answers at once, before anybody waits.
+      // Defer an answer that comes synchronously, since no waiter is registered yet. A library or a test may have
+      // replaced `dns.lookup` with a function that answers at once.
       if (!hasReturned) {
         clock.setTimer(0, () => done(error, addresses));
         return;

@@ -1,4 +1,4 @@
-/** How a caller learns that it and a port disagree on TLS. */
+/** Recognizes the failures that occur when a caller uses TLS and the port does not, or the other way round. */
 
 interface HttpAnswer {
   readonly statusCode?: number | undefined;
@@ -9,6 +9,6 @@ interface HttpAnswer {
 export const asksForTls = ({ statusCode, headers }: HttpAnswer): boolean =>
   statusCode === 426 && headers.upgrade?.startsWith('TLS/') === true;
 
-/** Whether this is the message of OpenSSL for an answer that is no TLS record. */
+/** Whether this is one of the messages with which OpenSSL reports that the peer's answer is not a TLS record. */
 export const meansNoTls = (message: string): boolean =>
   /wrong version number|packet length too long/.test(message);

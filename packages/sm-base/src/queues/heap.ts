@@ -1,17 +1,23 @@
 /** A binary heap, lowest rank first. Each item knows its position, so any of them can be moved or removed. */
 
 export interface HeapItem {
-  /** Belongs to the heap. -1: the item is in none. */
+  /** The item's position in its heap, or -1 if it is in no heap. Only the heap may change this field. */
   heapIndex: number;
 }
 
 export class Heap<T extends HeapItem> {
   readonly #items: T[] = [];
-  /** The ranks of `#items`, in the same order. Reading them from the items would fetch many of those from memory. */
+  /**
+   * The ranks of `#items`, in the same order. They have an array of their own, so that comparing them does not load
+   * many items from memory.
+   */
   readonly #ranks: number[] = [];
   readonly #breakTie: ((a: T, b: T) => boolean) | undefined;
 
-  /** `breakTie` says whether `a` comes before `b` at the same rank. Without it, that depends on the heap's history. */
+  /**
+   * `breakTie` says whether `a` comes before `b` at the same rank. Without it, the order of equal ranks depends on the
+   * heap's history.
+   */
   constructor(breakTie?: (a: T, b: T) => boolean) {
     this.#breakTie = breakTie;
   }
@@ -24,7 +30,7 @@ export class Heap<T extends HeapItem> {
     return this.#items[0];
   }
 
-  /** Infinity if the heap is empty. */
+  /** The rank of the first item, or Infinity if the heap is empty. */
   get firstRank(): number {
     return this.#ranks[0] ?? Infinity;
   }
@@ -36,7 +42,7 @@ export class Heap<T extends HeapItem> {
     this.#place(item, rank, this.#up(item, rank, this.#items.push(item) - 1));
   }
 
-  /** Does nothing if the item is in no heap. */
+  /** Removes the item. Does nothing if the item is in no heap. */
   remove(item: T): void {
     const at = item.heapIndex;
     if (at < 0) return;
@@ -70,7 +76,10 @@ export class Heap<T extends HeapItem> {
     this.#place(item, rank, at === from ? this.#down(item, rank, from) : at);
   }
 
-  /** Moves down the ancestors that belong behind the item, and returns the position that is free then. */
+  /**
+   * Sifts up: moves down each ancestor that ranks behind the item, and returns the position that this frees for the
+   * item.
+   */
   #up(item: T, rank: number, from: number): number {
     let at = from;
     while (at > 0) {

@@ -18,7 +18,10 @@ export interface BoundedRead {
 
 export interface SessionRead {
   readonly level: 'session';
-  /** `gid` of the group's status. A read in another group under the same index fails with FOREIGN_SESSION. */
+  /**
+   * The `gid` from the group's status. If the group under this index has another gid, the read fails with
+   * FOREIGN_SESSION.
+   */
   readonly gid: number;
   readonly groupIdx: number;
   /** The highest `instanceId` that the session has received from a read or a proposal. */

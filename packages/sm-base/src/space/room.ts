@@ -1,4 +1,4 @@
-/** The room on a volume, as all packages measure it (docs/recovery.md, "A disk fills up"). */
+/** Measures the free space on a volume, in the same way for all packages (docs/recovery.md, "A disk fills up"). */
 
 import type { ExecuteContext } from '../state-machine.ts';
 
@@ -12,18 +12,24 @@ export interface VolumeStats {
   readonly ffree: number;
 }
 
-/** A number is Infinity if the file system does not report it. */
+/** The size and free space of a volume. A field is Infinity if the file system does not report it. */
 export interface Room {
   readonly totalBytes: number;
-  /** Without the blocks that are reserved for root. */
+  /** The free bytes, not counting the blocks that are reserved for root. */
   readonly freeBytes: number;
   readonly freeInodes: number;
 }
 
-/** With fewer free inodes, a database may fail to open, or the log to get its next file. */
+/**
+ * The fewest free inodes that a node needs. With fewer, a database may fail to open, or the log may fail to create its
+ * next file.
+ */
 export const INODES_MIN = 8;
 
-/** Blocks are counted in `frsize`. `bsize` is the best size for a transfer, which on virtiofs is 256 times as large. */
+/**
+ * Converts the answer of `statfs` into bytes. The block size is `frsize` where that is reported. `bsize` is only the
+ * best size for a transfer, which on virtiofs is 256 times as large.
+ */
 export const roomOf = ({ bsize, frsize, blocks, bavail, files, ffree }: VolumeStats): Room => {
   const blockBytes = frsize || bsize;
   return {
@@ -36,16 +42,21 @@ export const roomOf = ({ bsize, frsize, blocks, bavail, files, ffree }: VolumeSt
 /** The files in which a machine that comes with Gaios keeps its state. */
 export interface StateFiles {
   readonly directory: string;
-  /** Says whether the node is full. Meanwhile, each commit must take as little room as it can. */
+  /** Tells the machine whether the node's disk is full. While it is, each commit must take as little room as it can. */
   setFull?(isFull: boolean): void;
   /**
-   * Executes an operation and undoes it. Returns the room that it has needed, or Infinity if it did not fit. Call it
-   * between two operations. @throws GaiosError if the files are in use, or cannot be read
+   * Executes an operation as a trial and undoes it. Returns the bytes of disk space that it needed, or Infinity if it
+   * did not fit. Call this only between two operations.
+   *
+   * @throws GaiosError if the files are in use, or cannot be read
    */
   bytesToExecute?(value: Uint8Array, context: ExecuteContext): number;
 }
 
-/** The key of a machine's method `(groupIdx) => StateFiles`. Registered, for machines of another copy of Gaios. */
+/**
+ * The key of a machine's method `(groupIdx) => StateFiles`. It uses `Symbol.for`, so that it also works for machines
+ * built with another copy of Gaios.
+ */
 export const STATE_FILES: unique symbol = Symbol.for('gaios.stateFiles');
 
 export const stateFilesOf = (machine: object, groupIdx: number): StateFiles | undefined =>

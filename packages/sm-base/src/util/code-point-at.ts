@@ -5,7 +5,8 @@
  * that is compiled already.
  */
 
-// A method, so that it has the name of the built-in, and is no constructor.
+// The replacement is defined as a method, so that it has the same name as the built-in, and cannot be called as a
+// constructor.
 const methods = {
   codePointAt(this: unknown, position: number): number | undefined {
     if (this === undefined || this === null)
@@ -20,7 +21,7 @@ const methods = {
   },
 };
 
-/** Call it in each thread that executes users' code, before that code runs. */
+/** Installs the replacement. Call this in each thread that executes users' code, before that code runs. */
 export const replaceCodePointAt = (): void =>
   // oxlint-disable-next-line typescript/unbound-method
   void Reflect.defineProperty(String.prototype, 'codePointAt', { value: methods.codePointAt });

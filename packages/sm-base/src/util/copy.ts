@@ -1,15 +1,16 @@
 /** Copies the data that passes between a node and its user's program, so that neither notices the edits of the other. */
 
 /**
- * Copies arrays, plain objects and bytes, at any depth. Everything else stays the same object, such as a function, a signal,
- * an error or shared memory. So do the properties of `value` that `kept` names. `structuredClone` would refuse or flatten those.
+ * Makes a deep copy of arrays, plain objects and bytes. Any other value, such as a function, a signal, an error or
+ * shared memory, is not copied but shared, and so are the properties of `value` that `kept` names. `structuredClone` is
+ * not used, because it would refuse or flatten such values.
  */
 export const copyOf = <T>(value: T, kept: readonly string[] = []): T => copy(value, new Map(), kept) as T;
 
-/** `copies` ends the walk at a cycle. */
+/** Does the work of `copyOf`. `copies` maps each visited object to its copy, so that the walk ends at a cycle. */
 const copy = (value: unknown, copies: Map<object, object>, kept?: readonly string[]): unknown => {
   if (typeof value !== 'object' || value === null) return value;
-  // The `slice` of a Buffer would make no copy.
+  // Call the `slice` of `Uint8Array`, since the `slice` of a Buffer would make no copy.
   if (value instanceof Uint8Array) return isShared(value) ? value : Uint8Array.prototype.slice.call(value);
   if (!Array.isArray(value) && !isPlain(value)) return value;
   const known = copies.get(value);
@@ -22,7 +23,10 @@ const copy = (value: unknown, copies: Map<object, object>, kept?: readonly strin
 
 const isShared = ({ buffer }: Uint8Array): boolean => buffer[Symbol.toStringTag] === 'SharedArrayBuffer';
 
-/** Does not compare with `Object.prototype`, since the object may come from another realm. */
+/**
+ * Whether an object is a plain object. It does not compare the prototype with `Object.prototype`, since the object may
+ * come from another realm.
+ */
 const isPlain = (value: object): boolean => {
   const prototype: unknown = Object.getPrototypeOf(value);
   return (

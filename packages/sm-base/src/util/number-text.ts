@@ -1,4 +1,4 @@
-/** Writes counts, and lists of groups or nodes, for people. */
+/** Formats counts, and lists of groups or nodes, for human readers. */
 
 /** Sorted numbers, with runs as ranges: `0-3,7`. */
 export const ranges = (numbers: readonly number[]): string => {
@@ -20,14 +20,14 @@ export const shortRanges = (groupIdxs: readonly number[]): string => {
   return `${text.slice(0, text.lastIndexOf(',', RANGES_LENGTH_MAX / 2))},... (${groupIdxs.length} groups)`;
 };
 
-/** `1 group`, or `2 groups`. */
+/** Formats a count with its noun: `1 group`, or `2 groups`. */
 export const counted = (count: number, noun: string, format: (count: number) => string = String): string =>
   `${format(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-/** `group 3`, or `groups 0-3,7`. */
+/** Formats a list of groups: `group 3`, or `groups 0-3,7`. */
 export const groupsText = (groupIdxs: readonly number[]): string =>
   `${groupIdxs.length === 1 ? 'group' : 'groups'} ${ranges(groupIdxs)}`;
 
-/** `node 3`, or `nodes 1-2`. */
+/** Formats a list of nodes: `node 3`, or `nodes 1-2`. */
 export const nodesText = (nodeIds: readonly number[]): string =>
   `${nodeIds.length === 1 ? 'node' : 'nodes'} ${ranges(nodeIds)}`;
