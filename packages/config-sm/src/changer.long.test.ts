@@ -256,7 +256,7 @@ describe('a refused change has no effect', () => {
 
 describe('a change that fails halfway', () => {
   const learning = configuration([...voters(1, 2, 3), member(4, 'learner')], undefined, 6);
-  /** `prepare` is done, and `enterJoint` is proposed. */
+  /** Returns a changer that has completed `prepare`, and has proposed `enterJoint`. */
   const halfway = (more: Partial<ChangerOptions> = {}): MembershipChanger => {
     const one = changer({ operation: replace }, more);
     one.configured(three);
@@ -471,7 +471,8 @@ describe('a group', () => {
     const joint = configuration(voters(1, 2, 4), [...voters(1, 2, 3), member(4, 'learner')]);
     const world = new World({ ...calm, configuration: joint });
     world.wipe(2);
-    // Otherwise the leader could leave the joint configuration before it can bind the disk.
+    // Let node 2 catch up at once. Otherwise the leader could leave the joint configuration before it can bind the
+    // disk.
     world.nodes.get(2).executedUpTo = world.end;
     for (let i = 0; i < 40; i++) world.step();
     expect(world.history[1]).toMatchObject({

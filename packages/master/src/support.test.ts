@@ -49,7 +49,7 @@ class Pair {
       this.l.receive(identity(2, this.#bootOfF), answer, ms + 2 * delayMs);
   }
 
-  /** Two heartbeats. The second one shows that the answer to the first was received. */
+  /** Establishes support with two heartbeats. The second shows that the answer to the first was received. */
   meet(ms = 0): void {
     this.beat(ms);
     this.beat(ms + 10);
@@ -147,7 +147,7 @@ describe('support', () => {
     pair.beat(100);
     pair.l.beat([2], 200);
     const waited = messageTo(pair.l, 2)!;
-    // It echoes the answer that was sent at 601.
+    // This late heartbeat echoes the answer that was sent at 601.
     pair.f.receive(identity(1), waited, 601 + D);
     expect(kinds(pair.f.take().events)).toEqual(['withdrawn', 'granted']);
     expect(pair.f.granted(identity(1))).toBe(2);
@@ -196,7 +196,7 @@ describe('support', () => {
     pair.lost.toL = true;
     pair.beat(900);
     pair.lost.toL = false;
-    // The answer that it echoes was sent more than D ago.
+    // This heartbeat echoes an answer that was sent more than D ago.
     pair.beat(1050);
     expect(pair.f.deadlineMs).toBe(1401 + D);
     expect(pair.l.held(2)?.untilMs).toBeCloseTo(1050 + countedMs(1401 + D - 1551, ppm));

@@ -20,7 +20,8 @@ const batch: fc.Arbitrary<Batch> = fc.record({
 });
 
 /**
- * `canonical` if the bytes are a frame that is not shorter than the encoding of its contents; else the error's code.
+ * Decodes the bytes and encodes them again. Returns `canonical` if the result is no longer than the input, and the
+ * error's code if decoding fails.
  */
 const fateOf = (bytes: Uint8Array): string => {
   try {

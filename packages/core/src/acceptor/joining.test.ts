@@ -1,4 +1,4 @@
-/** A replica that returns to its group learns a log in which its own disk is a voter. */
+/** Tests a replica that returns to its group, and so learns an old part of the log in which its own disk is a voter. */
 
 import { expect, test } from '@jest/globals';
 import { encodeBatch } from '@gaios/sm-base';
@@ -10,7 +10,7 @@ import { Replica } from '../replica.ts';
 const joinsAt = { gid: 77, version: 9 };
 const ballot = 2 * 65_536 + 2;
 
-/** Node 1 after a restart, at instance 1. */
+/** Returns the replica of node 1 after a restart, with its log at instance 1. */
 const restarted = (more: object): Replica => {
   const configuration = encodeConcluded({ configuration: three, ballot: 65_538, ...more });
   const meta = { promised: 65_538, promisedTo: '', chosenUpTo: 1, checksum: 0, minChosen: 1, configuration };

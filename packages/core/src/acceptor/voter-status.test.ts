@@ -6,7 +6,7 @@ import { VoterStatus } from './voter-status.ts';
 
 const member = (storageId: string): Member => ({ nodeId: 3, address: 'a:1', role: 'voter', storageId });
 
-/** For node 3 with the disk `new`. */
+/** Returns `isReplacing` for node 3 with the disk `new`, in a configuration with these members. */
 const isReplacing = (members: readonly Member[]): boolean => {
   const configuration: Configuration = { gid: 1, version: 5, members };
   const state = { configuration } as unknown as ReplicaState;
@@ -14,7 +14,8 @@ const isReplacing = (members: readonly Member[]): boolean => {
 };
 
 /**
- * The simulator found a disk that released a ballot of its predecessor, which it had learned with the configuration.
+ * Guards against a bug that the simulator found: a new disk released a ballot of its node's former disk. It had learned
+ * that ballot together with the configuration.
  */
 test('a disk that is not bound to its node does not speak for the bound one', () => {
   expect(isReplacing([member('old')])).toBe(true);

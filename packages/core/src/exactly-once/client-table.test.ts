@@ -38,7 +38,7 @@ describe('ClientTable', () => {
     table.record('10', done(1, 1, tenth));
     expect(heldBy()).toEqual([false, false, false, ...Array.from({ length: 8 }, () => true)]);
     expect(table.find({ clientId: '0', number: 1 })).toEqual({ ...done(1, 1), result: undefined });
-    // Results count the same after a restore.
+    // A restored table must count the sizes of its results as the original did.
     table.restore(table.state());
     table.record('11', done(1, 1, 2 * tenth));
     expect(heldBy().filter((isHeld) => !isHeld)).toHaveLength(3);

@@ -34,8 +34,8 @@ export class LearnServer {
   }
 
   /**
-   * Handles a truncation of the log, which began at `before` until now. Reports the peers that need a checkpoint as a
-   * result, and ends the streams whose next instance was deleted.
+   * Handles a truncation of the log. `before` is the previous `minChosen`. Reports the peers that need a checkpoint as
+   * a result, and ends the streams whose next instance was deleted.
    */
   truncated(before: number): void {
     const { streams, asked, minChosen } = this.#state.learner;

@@ -23,7 +23,7 @@ import { quorumSystem } from '../protocol/quorum.ts';
 import { Thrifty } from './thrifty.ts';
 
 const DELAY_MS = 5;
-/** Deferred voters are sent to at each multiple of this. */
+/** The leader sends to deferred voters at each multiple of this period. */
 const PERIOD_MS = 50;
 const tuning = { ...plain, announceDelayMs: DELAY_MS, windowInstances: 8 };
 const five = configuration([1, 2, 3, 4, 5].map((nodeId) => member(nodeId)));
@@ -52,7 +52,7 @@ const up = (nodeId: number): void => {
   s.state.disks.set(nodeId, disk(nodeId));
 };
 
-/** What each other node is sent: `instances..chosenUpTo`. */
+/** Returns the messages that each other node is sent in this turn, each written as `instances..chosenUpTo`. */
 const told = (): Record<number, string[]> => {
   const found: Record<number, string[]> = {};
   for (const { to, message } of s.effects().sends ?? []) {
@@ -63,7 +63,7 @@ const told = (): Record<number, string[]> => {
   return found;
 };
 
-/** The end of a turn. */
+/** Ends a turn, and returns what each other node is sent. */
 const turn = (): Record<number, string[]> => {
   leader.pipeline.pump();
   leader.replication.announce();
@@ -71,7 +71,7 @@ const turn = (): Record<number, string[]> => {
 };
 
 const propose = (from = 1, text = 'x'): Record<number, string[]> => {
-  // The own disk has written the previous instance. Otherwise this proposal would wait for it.
+  // Let the leader's own disk finish the previous instance first. Otherwise this proposal would wait for that write.
   leader.vote(1, s.state.proposer.next - 1);
   leader.pipeline.enqueue(unit(++seq, text, { nodeId: from, floor: seq }), from === 1 ? seq : 0);
   return turn();
@@ -207,7 +207,7 @@ describe('a deferred voter', () => {
   });
 
   describe('replaces a needed voter that is silent', () => {
-    /** A hundred instances, each of which takes this long to be chosen. */
+    /** Runs a hundred instances that each take `tookMs` to be chosen, so that the leader regards that time as usual. */
     const usually = (tookMs: number): void => {
       for (let i = 0; i < 100; i++) {
         propose();

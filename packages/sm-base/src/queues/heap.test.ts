@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { Heap } from './heap.ts';
 
 const rank = fc.oneof(fc.nat(5), fc.constant(Infinity));
-/** Without a rank, the item is removed. */
+/** Random steps, each with an item and its new rank. A step without a rank removes the item. */
 const steps = fc.array(fc.tuple(fc.nat(20), fc.option(rank)), { maxLength: 100, size: 'max' });
 
 test('agrees with a sorted list, whatever is added, moved and removed', () => {
