@@ -1,14 +1,16 @@
 /**
- * Finds state machines that contain more than the log of this node. This cannot happen as long as the two stay together
- * (rule 6). Either the log was lost or set aside, or the state was left behind by another incarnation of the group, or
- * by another cluster. Nothing tells which. So the state cannot be used, since it lacks what the log has under the same
- * instances. It cannot be deleted either, since it may be the last copy.
+ * Finds state machines whose own state contains instances that this node's log lacks. That cannot happen as long as the
+ * state and the log stay together (rule 6). Either the log was lost or set aside, or the state was left behind by
+ * another incarnation of the group, or by another cluster, and the node cannot tell which. The state must not be used,
+ * since its instances may not be the ones that the log has under the same numbers. It must not be deleted either, since
+ * it may be the last copy. So it is set aside.
  *
- * There are two exceptions. One is a state that was loaded with a checkpoint. A machine that goes on while its checkpoint is
- * copied is at a later instance there than the checkpoint itself, and a slow disk may not have written the end of the
- * log yet. The node is then ahead of its log until it has learned that log. This is known as long as the checkpoint is
- * on this disk. The other is the state of a machine without `removeGroup`, whose group has left this node and returns.
- * The node has noted the end of the log that it deleted.
+ * There are two exceptions. The first is a state that was loaded from a checkpoint. If a machine goes on executing
+ * while its files are copied, these files are at a later instance than the checkpoint itself, and a slow disk may not
+ * have written the end of the log yet. The machine is then ahead of the log until the node has learned those instances.
+ * The node recognizes this case as long as the checkpoint is on its disk. The second exception is the state of a
+ * machine without `removeGroup`, whose group has left this node and now returns. For this case, the node has recorded
+ * the end of the log that it deleted.
  */
 
 import { existsSync } from 'node:fs';
@@ -24,11 +26,17 @@ type Machines = Pick<CheckpointedGroup, 'groupIdx' | 'machines' | 'executor'>;
 
 /** What the disk had of a group at the start of its replica. */
 export interface StoredGroup extends StoredReplica {
-  /** An earlier replica of the same group had the log up to here, and its machines have kept their files. */
+  /**
+   * Where the log of an earlier replica of the same group ended on this node. It is set if the machines of that replica
+   * have kept their files.
+   */
   readonly formerEnd?: number | undefined;
 }
 
-/** Whether the machine may keep files of a group that leaves its node, since it can neither delete nor move them. */
+/**
+ * Whether the machine may leave files behind when its group leaves the node. That is so if it stores its own state, and
+ * has no method to delete or move it.
+ */
 export const keepsFiles = (machine: StateMachine): boolean =>
   machine.removeGroup === undefined &&
   machine.setAsideGroup === undefined &&
@@ -36,7 +44,8 @@ export const keepsFiles = (machine: StateMachine): boolean =>
   machine.getCheckpointInstanceId !== SnapshotStateMachine.prototype.getCheckpointInstanceId;
 
 /**
- * Refuses a machine that is added later and is ahead of the log, before anything else of the group knows it.
+ * Throws if a machine that is being added to a running group is ahead of the log. Call this before any other part of
+ * the group learns of the machine.
  *
  * @throws GaiosError MACHINE_AHEAD_OF_LOG, and what the machine throws
  */
@@ -46,7 +55,7 @@ export const checkAdded = (
   end: number,
   checkpoints: readonly StoredCheckpoint[],
 ): void => {
-  // Whether this is a valid machine is checked afterwards.
+  // Skip a value that is not a state machine. A later check rejects it.
   if (typeof (machine as Partial<StateMachine> | undefined)?.getCheckpointInstanceId !== 'function') return;
   const instanceId = checkpointInstanceOf(machine, groupIdx);
   const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
@@ -62,9 +71,10 @@ const aheadOfLog = (groupIdx: number, smId: number, instanceId: number): GaiosEr
   );
 
 /**
- * `checkpoints`: those of this disk and this incarnation of the group that the start can use.
+ * Returns the group's machines whose state is ahead of the log. `checkpoints` are the checkpoints on this disk that
+ * belong to this incarnation of the group, and that the start can use.
  *
- * @throws GaiosError INVALID_ARGUMENT if a machine names no instance, and what the machine throws
+ * @throws GaiosError INVALID_ARGUMENT if a machine returns no valid instance, and what the machine throws
  */
 export const machinesAhead = (
   { groupIdx, machines }: Machines,
@@ -81,9 +91,9 @@ export const machinesAhead = (
 };
 
 /**
- * Lets the machines put their states away before anything is executed. They begin empty, and get everything from the
- * log or a checkpoint. Rejects with MACHINE_AHEAD_OF_LOG if a machine keeps its state, or with the machine's own error.
- * Nothing is lost in these cases.
+ * Has each of these machines move its state aside, before anything is executed. The machines then begin empty, and get
+ * their state from the log or a checkpoint. Rejects with MACHINE_AHEAD_OF_LOG if a machine keeps its state, or with the
+ * machine's own error. No data is lost in these cases.
  */
 export const setAsideAhead = async (
   { groupIdx, executor }: Machines,
@@ -105,8 +115,9 @@ export const setAsideAhead = async (
 };
 
 /**
- * Lets a machine put its state away before that of the majority replaces it. A replica that is outvoted again and again
- * would fill its disk, so it does that only if the last such state is gone.
+ * Has a machine of an outvoted replica move its state aside, before the majority's state replaces it. This is skipped
+ * while the folder from the last such case still exists, because a replica that is outvoted again and again would fill
+ * its disk.
  */
 export const setAsideOutvoted = async (
   shared: CheckpointShared,

@@ -1,9 +1,10 @@
 /**
  * Decides when a group that has installed a checkpoint no longer needs the log that the sender keeps for it.
  *
- * What the replica has heard of its peers does not tell. A load may have blocked the thread for seconds: then all of it is
- * old, and the peers are about to count as down, so that the replica knows of nobody who has more. So the sender and
- * the leader are asked how far they are, after the load.
+ * The replica's own knowledge of its peers' progress is not reliable here. Loading the checkpoint may have blocked the
+ * thread for seconds. That knowledge is then out of date, and the peers are about to count as down, so the replica
+ * would conclude that nobody has more log. Instead, this class asks the sender and the leader for their progress after
+ * the load.
  */
 
 import type { FactMessageOf } from '@gaios/config-sm';
@@ -19,7 +20,10 @@ export class CatchingUp {
   readonly #sender: number;
   readonly #loadedMs: number;
   readonly #loadTookMs: number;
-  /** How far the log reached at the latest answer, and at the sender's latest answer. */
+  /**
+   * `#target` is the `chosenUpTo` in the latest answer of the sender or the leader. `#senderUpTo` is the `chosenUpTo`
+   * in the sender's latest answer.
+   */
   #target: number | undefined;
   #senderUpTo = Infinity;
 
@@ -33,9 +37,10 @@ export class CatchingUp {
   }
 
   /**
-   * How much longer to wait for the sender, once all peers that are known to be ahead have said that they lack the log. The
-   * group may need this node for its quorum. So a sender that is down, perhaps only because of a long load, or that has
-   * nothing more, gets no more time than a second load would take.
+   * How much longer to wait for the sender to supply the missing log, before asking for another checkpoint. It applies
+   * once all peers that are known to be ahead have said that they lack that log. The wait is short, because the group
+   * may need this node for its quorum. If the sender has no more log, or counts as down (perhaps only because the load
+   * took long), the wait is no longer than a second load would take.
    */
   get patienceLeftMs(): number {
     const { view, replica } = this.#group;
@@ -47,10 +52,11 @@ export class CatchingUp {
 
   get isDone(): boolean {
     const { view, leads, isRemoved } = this.#group;
-    // The members no longer answer it.
+    // A removed replica stops catching up, since the members no longer answer it.
     if (isRemoved) return true;
     const { cleaner, logBytes, valueBytesMax } = this.#shared;
-    // The sender may not know yet how far this node is. So what is still missing must be log that every node keeps.
+    // Allow only a lag that fits into the reserve of log which every node keeps anyway, since the sender may not know
+    // yet how far this node is.
     const within = Math.min(
       CAUGHT_UP_WITHIN,
       cleaner.holdCount,
@@ -71,7 +77,10 @@ export class CatchingUp {
     if (nodeId === this.#sender) this.#senderUpTo = chosenUpTo;
   }
 
-  /** The leader stands in for a sender that is gone. */
+  /**
+   * The live nodes to ask for their progress. These are the sender and the leader, which can answer if the sender is
+   * gone.
+   */
   get #witnesses(): readonly number[] {
     const { self, isUp } = this.#shared;
     const both = new Set([this.#sender, this.#group.view.leader]);

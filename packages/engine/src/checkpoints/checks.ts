@@ -1,8 +1,8 @@
 /**
- * Checks a group's checkpoints before anything relies on them. The hashes in a manifest only show that the files are as
- * they were copied, and the machine's own files may have been damaged before that. A checkpoint is checked if another
- * replica has made the same files, which costs nothing. Otherwise its machines examine it. Machines without an
- * `Examiner` have nothing to check.
+ * Checks a group's checkpoints before anything relies on them. The hashes in a manifest only show that the files have
+ * not changed since they were copied, but the machine's own files may have been damaged before that. A checkpoint
+ * passes the check if another replica has made the same files, which costs nothing. Otherwise each machine's `Examiner`
+ * inspects the files. Machines without an `Examiner` have nothing to check.
  */
 
 import { join, machineFolder, sleep, type Pin, type StoredCheckpoint } from '@gaios/checkpoint';
@@ -24,7 +24,10 @@ export class CheckpointChecks {
   readonly #listener: ChecksListener;
   readonly #begun = new WeakMap<StoredCheckpoint, Promise<void>>();
   readonly #checked = new WeakSet<StoredCheckpoint>();
-  /** The checkpoint from which a damaged machine would be rebuilt. Unchecked ones must not displace it. */
+  /**
+   * A pin on the checkpoint from which a damaged machine would be rebuilt, so that newer unchecked checkpoints cannot
+   * displace it.
+   */
   #fallback: Pin | undefined;
   #examining: Promise<unknown> | undefined;
   #stopped = false;
@@ -35,12 +38,18 @@ export class CheckpointChecks {
     this.#listener = listener;
   }
 
-  /** A process knows only of its own checks. So after a restart, a checkpoint is checked when it is first needed. */
+  /**
+   * Whether the checkpoint has passed its check, or needs none. Results are not stored, so after a restart a checkpoint
+   * is checked again when it is first needed.
+   */
   isChecked(checkpoint: StoredCheckpoint): boolean {
     return this.#checked.has(checkpoint) || this.#examiners(checkpoint).length === 0;
   }
 
-  /** Whether it is checked, and no comparison is under way that may yet refute it. */
+  /**
+   * Whether the checkpoint may be given to a peer or a backup. It must have passed its check, must not have a state
+   * that differed from the other replicas, and must not await a comparison that may yet show a difference.
+   */
   mayPassOn(checkpoint: StoredCheckpoint): boolean {
     const isOfSuspectState =
       checkpoint.manifest.instanceId < this.#shared.store.differsAt(checkpoint.groupIdx);
@@ -58,7 +67,10 @@ export class CheckpointChecks {
     this.check(checkpoint).catch(() => {});
   }
 
-  /** Rejects with CHECKPOINT_DAMAGED, CHECKPOINT_NOT_FOUND, CLOSED, or why the files could not be read. */
+  /**
+   * Checks a checkpoint, or joins the check that has already begun. Rejects with CHECKPOINT_DAMAGED,
+   * CHECKPOINT_NOT_FOUND, CLOSED, or the error that kept the files from being read.
+   */
   check(checkpoint: StoredCheckpoint): Promise<void> {
     const begun = this.#begun.get(checkpoint) ?? this.#check(checkpoint);
     this.#begun.set(checkpoint, begun);
@@ -77,7 +89,7 @@ export class CheckpointChecks {
     before?.release();
   }
 
-  /** Resolves when no examination has a checkpoint open any more. */
+  /** Stops checking. Resolves when no examiner has a checkpoint open any more. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#examining?.catch(() => {});
@@ -114,7 +126,7 @@ export class CheckpointChecks {
     if (this.#stopped) throw new GaiosError('CLOSED');
     const pin = store.pin(groupIdx, id);
     try {
-      // A missing file is damage, and no reason to try again.
+      // Check first that all files exist, so that a missing file counts as damage, and not as an error that is retried.
       await store.checkSizes(checkpoint);
       const { instanceId } = manifest.machines.find((each) => each.smId === smId) ?? manifest;
       return await examiner.examineCheckpoint(join(folder, machineFolder(smId)), instanceId);

@@ -1,6 +1,7 @@
 /**
- * Deletes a group's log up to its newest checked checkpoint, at a limited rate, as far as the table of holds and the gate
- * allow. It gathers the facts that `Cleaner` decides on. Idle groups have no timer.
+ * Deletes a group's log up to its newest checked checkpoint, at a limited rate, as far as the table of holds and
+ * `mayDelete` allow. This class gathers the facts, and `Cleaner` decides on them. A group with nothing to delete has no
+ * timer.
  */
 
 import type { Identity } from '@gaios/sm-base';
@@ -23,7 +24,10 @@ import type { GroupReplay } from './replay.ts';
 import { optionRows } from '../api/tuning.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
-/** Sizes of the log are known to this share of the smallest bound, but within these limits. */
+/**
+ * The precision with which the log's size is tracked: this share of the smallest limit in bytes, but between `bytesMin`
+ * and `bytesMax`.
+ */
 const GRAIN = { share: 1 / 64, bytesMin: 256, bytesMax: 1024 * 1024 };
 
 export class GroupCleaning {
@@ -37,15 +41,16 @@ export class GroupCleaning {
   readonly #cleaner: Cleaner;
   readonly #alarm: Alarm;
   /**
-   * What peers have reported. A follower hears nothing from other followers, so it asks them while there is something
-   * to delete.
+   * The progress that each peer has reported. A follower gets no messages from other followers, so it asks them while
+   * it has log to delete.
    */
   readonly #reports = new Map<number, { readonly identity: Identity; readonly chosenUpTo: number }>();
-  /** The sizes of the log's stretches. Undefined until the group has a state. */
+  /** Tracks how many bytes each part of the log has. Undefined until `begin` is called. */
   #sizes: LogSizes | undefined;
   /**
-   * Log from before the start is measured only after a new checkpoint. Most of it is covered by then, and a start of a
-   * thousand groups does not read all their logs.
+   * The state of the measurement of log that was written before this process started. That log is read only after a new
+   * checkpoint. Most of it can simply be deleted by then, and a node that starts a thousand groups does not read all
+   * their logs.
    */
   #measuring: 'no' | 'due' | 'reading' = 'no';
   #askedMs = -Infinity;
@@ -65,7 +70,8 @@ export class GroupCleaning {
     this.#replay = replay;
     this.#holds = internalsOf(shared.store).holds(group.groupIdx);
     this.#holds.implied = () => this.#implied;
-    // A start holds only a part of the log, so that a node that restarts often still deletes the rest.
+    // Shortly after a start, only a part of the log is held, which depends on this checkpoint. So a node that restarts
+    // often still deletes the rest.
     this.#startedAt = shared.store.newest(group.groupIdx)?.manifest.instanceId ?? 0;
     this.#settledMs = shared.time.nowMs() + shared.cleaner.settleMs;
     this.#cleaner = new Cleaner({ ...shared.cleaner, settleMs: 0 }, shared.time.nowMs());
@@ -96,15 +102,18 @@ export class GroupCleaning {
   }
 
   /**
-   * Stops holding the log up to this instance. Once a checkpoint covers that log, it is kept only for those who are
-   * reading it.
+   * Stops keeping the log up to this instance as a reserve. Once a checkpoint covers that log, it is kept only for
+   * those who are still reading it.
    */
   release(instanceId: number): void {
     this.#releasedUpTo = Math.max(this.#releasedUpTo, instanceId);
     this.check();
   }
 
-  /** A machine was upgraded at this instance, and its old class can go only when the log up to there is deleted. */
+  /**
+   * Notes that a machine was upgraded at this instance. The user can drop its old class only when the log up to there
+   * is deleted.
+   */
   upgraded(instanceId: number): void {
     this.#upgradedAt = Math.max(this.#upgradedAt, instanceId);
   }
@@ -114,7 +123,7 @@ export class GroupCleaning {
     this.#alarm.cancel();
   }
 
-  /** Call when execution begins, or goes on behind a checkpoint. */
+  /** Begins to track the log's size. Call when execution begins, or continues after a checkpoint was installed. */
   begin(): void {
     const { executedUpTo: instanceId, openedBytes: bytes } = this.#group.executor;
     const { reserve, lag } = this.#shared.logBytes;
@@ -131,7 +140,10 @@ export class GroupCleaning {
     this.#sizes?.executed(executedUpTo, openedBytes);
   }
 
-  /** Call when this node has made a checkpoint, or its room is short. The size of the log matters then. */
+  /**
+   * Checks what can be deleted, and also measures older log. Call when this node has made a checkpoint, or is short of
+   * disk space, since the log's size matters then.
+   */
   review(): void {
     if (this.#measuring === 'no') this.#measuring = 'due';
     this.check();
@@ -141,17 +153,24 @@ export class GroupCleaning {
   heard(identity: Identity, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
     if (this.#stopped || gid !== this.#group.view.gid || !this.#isMember(identity.nodeId)) return;
     this.#reports.set(identity.nodeId, { identity, chosenUpTo });
-    // A receiver that has restarted never reports that it has caught up.
+    // Use the report to release log that is held for this peer. A receiver of a checkpoint that has restarted never
+    // says that it has caught up.
     this.#holds.advance(identity.nodeId, chosenUpTo);
     if (this.#alarm.isSet) this.check();
   }
 
-  /** Forgets the report of a node that has left. If it comes back, it starts anew, even within one process. */
+  /**
+   * Forgets the reported progress of a node that has left the group. If the node is added again, it starts with an
+   * empty log, even if it is still the same process.
+   */
   forget(nodeId: number): void {
     this.#reports.delete(nodeId);
   }
 
-  /** Call when more log may have become useless, or when it is time. */
+  /**
+   * Deletes the next part of the log, if any may be deleted. Call when more log may have become unneeded. The timer
+   * calls it, too.
+   */
   check(): void {
     if (this.#stopped || this.#group.isStopped || this.isPaused) return;
     if (this.#upgradedAt >= this.#group.view.minChosen) this.#releaseStrangers();
@@ -172,7 +191,10 @@ export class GroupCleaning {
     return below <= this.#group.view.minChosen;
   }
 
-  /** Deletes as much as the gate allows. An unchecked checkpoint may be damaged, and would need the log for a rebuild. */
+  /**
+   * Deletes the log below `wanted`, as far as `mayDelete` allows. Only a checked checkpoint can replace log, since an
+   * unchecked one may be damaged, and the log would then be needed to rebuild the state.
+   */
   #truncate(wanted: number, cause: Cause): void {
     const { telemetry } = this.#shared;
     const { groupIdx, view, replica } = this.#group;
@@ -192,12 +214,18 @@ export class GroupCleaning {
     }
   }
 
-  /** Purges and upgrades wait for the old log to go. A receiver that is no member may never say that it has that log. */
+  /**
+   * Ends the holds for checkpoint receivers that are not members. Purges and upgrades wait for the old log to be
+   * deleted, and such a receiver may never report that it has that log.
+   */
   #releaseStrangers(): void {
     this.#holds.end(({ holder, nodeId = 0 }) => holder === 'receiver' && !this.#isMember(nodeId));
   }
 
-  /** The log that is written during a transfer grows with the checkpoint, so the bound does, too. */
+  /**
+   * Ends the holds for checkpoint receivers that have fallen too far behind. The limit grows with the checkpoint's
+   * size, because more log is written during a longer transfer.
+   */
   #releaseReceivers(): void {
     const newest = this.#loaded.at(-1)?.manifest;
     if (newest === undefined) return;
@@ -211,7 +239,10 @@ export class GroupCleaning {
     }
   }
 
-  /** Reads log from before the start, at the pace of deletion, for as long as it is kept only for lack of its size. */
+  /**
+   * Reads the log from before the start to learn its size, at the same pace as deletion. It goes on for as long as some
+   * log is kept only because its size is unknown.
+   */
   async #measure(): Promise<void> {
     const { time, cleaner } = this.#shared;
     this.#measuring = 'reading';
@@ -219,7 +250,7 @@ export class GroupCleaning {
       try {
         await this.#sizes?.measure((range) => this.#group.logRepair.read(range), floor);
       } catch {
-        // The read has reported the damage. The next checkpoint leads to another attempt.
+        // Stop measuring. The read has already reported the damage, and the next checkpoint triggers another attempt.
         break;
       }
       await sleep(time, cleaner.intervalMs);
@@ -228,7 +259,10 @@ export class GroupCleaning {
     this.#measuring = 'no';
   }
 
-  /** The first instance that is kept, if the log from there on is not measured and may exceed its bound. */
+  /**
+   * The first instance that is kept under a limit in bytes, if the log from there on is not fully measured and so may
+   * exceed that limit. Otherwise undefined.
+   */
   get #unmeasuredFrom(): number | undefined {
     if (this.#stopped || this.#group.isStopped || this.#sizes === undefined) return undefined;
     const newest = this.#loaded.at(-1)?.manifest.instanceId ?? 0;
@@ -239,8 +273,8 @@ export class GroupCleaning {
   }
 
   /**
-   * The limit on the reserve's size. A user who has raised only `holdLogCount` wants that many instances, so the default of
-   * `holdLogBytes` does not apply.
+   * The limit in bytes on the log that is kept as a reserve for lagging peers. A user who has raised only
+   * `holdLogCount` wants that many instances, so the default of `holdLogBytes` does not apply then.
    */
   get #reserveBytes(): number {
     if (this.#shared.shortage() !== undefined) return 0;
@@ -249,7 +283,10 @@ export class GroupCleaning {
     return this.holdLogCount > holdLogCount.default && reserve === holdLogBytes.default ? Infinity : reserve;
   }
 
-  /** Looks again for as long as there is log that only the pace, or a hold that ends by itself, keeps. */
+  /**
+   * Sets the timer for the next `check`, as long as some log is kept only by the rate limit, or by a hold that will end
+   * by itself.
+   */
   #arm({ checkpointInstanceId }: LogFacts, holds: readonly Hold[]): void {
     const lasting = holds.filter(({ holder }) => holder === 'reserve' || holder === 'only voter');
     const wanted = Math.min(checkpointInstanceId + 1, heldFrom(lasting));
@@ -259,7 +296,7 @@ export class GroupCleaning {
     this.#ask(holds, wanted);
   }
 
-  /** Asks the nodes for which log below this instance is held how far they are. */
+  /** Asks for the progress of each live node for which log below this instance is held. */
   #ask(holds: readonly Hold[], below: number): void {
     const { time, isUp, askHowFar } = this.#shared;
     const nodeIds = holds.flatMap(({ nodeId = 0, logFrom = below }) =>
@@ -270,7 +307,7 @@ export class GroupCleaning {
     for (const nodeId of new Set(nodeIds)) askHowFar(nodeId, this.#group);
   }
 
-  /** The checkpoints that count, oldest first. A received one counts only when its state is loaded. */
+  /** The checkpoints that may replace log, oldest first. A received checkpoint counts only once its state is loaded. */
   get #loaded(): readonly StoredCheckpoint[] {
     const { groupIdx, view, executor } = this.#group;
     return this.#shared.store
@@ -285,8 +322,9 @@ export class GroupCleaning {
     const { view, condition, members, replica } = this.#group;
     const { replayer } = this.#replay;
     const hasOtherVoters = !isOnlyVoter(view.configuration, this.#shared.self.nodeId);
-    // A node that reaches nobody may be refused because its disk is an old copy. If such a copy gained commits of its own,
-    // the others would no longer recognise it (identity/rollback-detector.ts). Its log does not grow anyway.
+    // A node that reaches no peer deletes nothing. The peers may be refusing it because its disk is an old copy, and if
+    // that copy made commits of its own, they would no longer recognize it as old (identity/rollback-detector.ts). The
+    // log of such a node does not grow anyway.
     const isAlone = members.length > 1 && hasOtherVoters && replica.peersAt().size === 0;
     const facts = this.#facts;
     const holds = impliedHolds(facts, { ...this.#shared.cleaner, holdCount: this.holdLogCount });
@@ -333,7 +371,10 @@ export class GroupCleaning {
     return this.#sizes?.firstWithin(upTo, bytesMax) ?? 1;
   }
 
-  /** A report counts only for the process that runs there now. Another process may have lost some of the log. */
+  /**
+   * Returns the progress that a peer has reported, or 0. A report counts only while the same process runs as that peer,
+   * since a new process may have lost some of the log.
+   */
   #reportedBy(nodeId: number): number {
     const report = this.#reports.get(nodeId);
     const now = this.#shared.speaker(nodeId);

@@ -1,6 +1,7 @@
 /**
- * What a group's checkpoints do for the comparison of replicas. They record a difference from the others on the disk, so
- * that the next start knows it, too: the instance below which the checkpoints are suspect, and the note on the forks.
+ * Gives the comparison of replicas (audits/) access to a group's checkpoints. If this replica differs from the others,
+ * this class records that on disk, so that the next start knows it too. It stores the instance below which the
+ * checkpoints are suspect, and a note on how the replicas differ.
  */
 
 import { existsSync } from 'node:fs';
@@ -16,7 +17,7 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 interface DistrustParts {
   readonly creation: CheckpointCreation;
   readonly transfer: CheckpointTransfer;
-  /** Gives the machines the state of this node's own checkpoint and log. */
+  /** Restores the machines' state from this node's own checkpoint and log. */
   readonly load: () => Promise<void>;
   readonly replaceLog: (instanceId: number) => void;
 }
@@ -93,7 +94,10 @@ export class GroupDistrust implements AuditedCheckpoints {
     await this.settled(executedUpTo);
   }
 
-  /** The checkpoints are all that is left of a machine that cannot set its own state aside. */
+  /**
+   * Whether the checkpoints of an outvoted replica must be kept. That is so if a machine cannot set its own state
+   * aside, because the checkpoints are then the only copy of that state.
+   */
   get #keepsCheckpoints(): boolean {
     return this.#group.machines.users().some((each) => each.setAsideGroup === undefined);
   }
@@ -107,7 +111,10 @@ export class GroupDistrust implements AuditedCheckpoints {
     return withPin(this.#shared.store, made, ({ folder }) => use(join(folder, machineFolder(smId))));
   }
 
-  /** The machines have the state of this checkpoint, from that node or (0) from this disk. The suspect ones go. */
+  /**
+   * Call when the machines have loaded this checkpoint, which came from the node `from`, or from this disk if `from` is
+   * 0. Takes the older, suspect checkpoints out of use, and clears the record of the difference.
+   */
   replacedBy(checkpoint: StoredCheckpoint, from = 0): void {
     const { store, aside } = this.#shared;
     const { groupIdx, audit } = this.#group;
@@ -124,7 +131,10 @@ export class GroupDistrust implements AuditedCheckpoints {
     if (differsAt > 0 || from > 0) audit.replaced();
   }
 
-  /** Returns the last write of the note. The next start must not find the note while it is being removed. */
+  /**
+   * Stops writing the note, and returns the promise of its last write. The caller waits for it, so that the next start
+   * does not find a note that is still being removed.
+   */
   stop(): Promise<void> | undefined {
     this.#stopped = true;
     return this.#noting;
@@ -135,7 +145,8 @@ export class GroupDistrust implements AuditedCheckpoints {
     const { kind } = condition.now;
     if (distrusts) this.#parts.transfer.withdraw();
     if (distrusts || kind === 'damaged') this.#parts.creation.abort();
-    // Without checkpoints, only executing the log from its beginning can help.
+    // Record nothing if the group has no checkpoints. Then only executing the log from its beginning can restore the
+    // state.
     if (!this.areOffered) return;
     if (distrusts) this.#record(instanceId);
     if (kind === 'loading') this.#shared.needs(groupIdx);

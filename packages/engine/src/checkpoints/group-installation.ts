@@ -15,7 +15,10 @@ interface InstallationParts {
   readonly withdraw: () => void;
   /** Whether the group needs a checkpoint although it has the log. */
   readonly isLost: () => boolean;
-  /** Execution continues behind the checkpoint. `from`: its sender, or 0 if it was on this disk. */
+  /**
+   * Called when the checkpoint is installed, and execution continues after it. `from` is its sender, or 0 if it was on
+   * this disk.
+   */
   readonly installed: (checkpoint: StoredCheckpoint, from: number) => void;
 }
 
@@ -30,14 +33,17 @@ export class GroupInstallation {
     this.#parts = parts;
   }
 
-  /** Rejects with CHECKPOINT_DAMAGED if another checkpoint is needed, and with CLOSED if the group has stopped. */
+  /**
+   * Installs a checkpoint that the node `from` has sent. Rejects with CHECKPOINT_DAMAGED if another checkpoint is
+   * needed, and with CLOSED if the group has stopped.
+   */
   async install(checkpoint: StoredCheckpoint, from: number): Promise<void> {
     const { installations, view, executor } = this.#group;
     const { replay, isLost } = this.#parts;
     const { instanceId } = checkpoint.manifest;
     const facts = { id: checkpoint.id };
     let damage: GaiosError | undefined;
-    // Otherwise an operation of the replay could get into the loaded state.
+    // Stop the replay before any machine loads. Otherwise an operation of the replay could change the loaded state.
     const ready = (): Promise<void> => replay.stop();
     await this.#group.audit.forks.saving;
     const local = {
@@ -48,15 +54,17 @@ export class GroupInstallation {
       ),
       onDamaged: (error: GaiosError): void => this.giveUp(checkpoint, (damage = error)),
     };
-    // The sender has checked it.
+    // Wait until no hold forbids replacing the log. The checkpoint counts as checked, because its sender has checked
+    // it.
     const mayBegin = (): boolean => this.#group.isStopped || this.mayReplaceLog(checkpoint, true);
     if (!mayBegin()) await waitUntil(this.#shared.clock, mayBegin, Infinity);
     if (instanceId <= view.chosenUpTo) {
       if (!isLost()) return;
-      // The log has everything above the checkpoint. Only the executed state is missing.
+      // Only load the machines' state, and keep the log, which already reaches the checkpoint.
       await installations.begin(local);
     } else {
-      // They would find no log after their checkpoint.
+      // End this node's transfers to others. The installation deletes the log, so their receivers would find no log
+      // after their checkpoint.
       this.#parts.withdraw();
       const verdict = await installations.install(local);
       if (verdict === 'stopped') throw new GaiosError('CLOSED');
@@ -73,7 +81,7 @@ export class GroupInstallation {
     this.ended(checkpoint, from);
   }
 
-  /** An installation deletes the whole log. */
+  /** Whether `mayDelete` permits installing this checkpoint, which deletes the whole log. */
   mayReplaceLog({ groupIdx, manifest: { instanceId } }: StoredCheckpoint, isChecked: boolean): boolean {
     const { all } = internalsOf(this.#shared.store).holds(groupIdx);
     return mayDelete(
@@ -84,10 +92,14 @@ export class GroupInstallation {
     );
   }
 
-  /** A machine has found the checkpoint damaged. It may have replaced the log already, so only another one helps. */
+  /**
+   * Sets aside a checkpoint that a machine has found damaged, and stops the replica until it has another checkpoint.
+   * The damaged one may have replaced the log already, so nothing else can restore the state.
+   */
   giveUp(checkpoint: StoredCheckpoint, error: GaiosError): void {
     const { condition, executor, machines, groupIdx } = this.#group;
-    // An outvoted machine may have set its state aside for this checkpoint.
+    // The state on disk counts as lost if the replica was outvoted, since a machine may have set its state aside to
+    // load this checkpoint.
     const isLost =
       this.#shared.store.differsAt(groupIdx) > 0 &&
       machines.users().some((each) => each.setAsideGroup !== undefined);
@@ -99,7 +111,10 @@ export class GroupInstallation {
     );
   }
 
-  /** Call when an installation is over. The node may have closed before the state was loaded. */
+  /**
+   * Call when an installation is over. Reports the checkpoint as installed only if its state was loaded, since the node
+   * may have closed before that.
+   */
   ended(checkpoint: StoredCheckpoint, from: number): void {
     if (this.#group.executor.executedUpTo >= checkpoint.manifest.instanceId)
       this.#parts.installed(checkpoint, from);

@@ -1,4 +1,4 @@
-/** Gives a group the state with which it begins: that of its newest sound checkpoint from which the log continues. */
+/** Gives a starting group its state, from the newest undamaged checkpoint from which the log continues. */
 
 import type { Pin, StoredCheckpoint } from '@gaios/checkpoint';
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
@@ -31,9 +31,12 @@ export class GroupStart {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #parts: StartParts;
-  /** The checkpoint that is being loaded. A machine may take long for that, and newer ones may be made meanwhile. */
+  /**
+   * A pin on the checkpoint that is being loaded. Loading may take long, and newer checkpoints could displace this one
+   * meanwhile.
+   */
   #pin: Pin | undefined;
-  /** The last instance of which the disk had anything at the start. */
+  /** The last instance that the log on disk had at the start, whether it was chosen or only accepted. */
   #end = 0;
 
   constructor(shared: CheckpointShared, group: CheckpointedGroup, parts: StartParts) {
@@ -43,8 +46,8 @@ export class GroupStart {
   }
 
   /**
-   * Does whatever takes time before anything is executed. Most groups have nothing to do, and begin at once. `opened`: the
-   * machines must not be asked anything before it resolves.
+   * Does the slow work that must precede execution, such as loading a checkpoint, and then calls `begun`. Most groups
+   * have nothing to do, and begin at once. If `opened` is given, no machine is called before it resolves.
    */
   begin(stored: StoredReplica, opened: Promise<void> | undefined, begun: () => void): void {
     const { groupIdx, view } = this.#group;
@@ -61,7 +64,10 @@ export class GroupStart {
     else void this.load(ahead).then(begun);
   }
 
-  /** Resolves when execution continues, or the group has stopped. `ahead`: machines to set aside first. */
+  /**
+   * Loads the best checkpoint on this disk, after setting aside the states of the machines in `ahead`. Resolves when
+   * execution continues, or the group has stopped.
+   */
   async load(ahead: Ahead = []): Promise<void> {
     let again: Promise<void> | undefined;
     const found = this.#find(ahead, () => void (again = this.load()));
@@ -71,7 +77,10 @@ export class GroupStart {
     this.#release();
   }
 
-  /** Sets aside the checkpoints that are not of this group. A log without a gid cannot tell which these are. */
+  /**
+   * Sets aside the checkpoints that do not belong to this group. It does nothing while the log has no gid, since their
+   * owner cannot be told then.
+   */
   async claim(): Promise<void> {
     const { groupIdx, view } = this.#group;
     const { configuration } = view;
@@ -79,7 +88,10 @@ export class GroupStart {
       await this.#shared.aside.claim(groupIdx, (each) => isStateOf(configuration, each));
   }
 
-  /** `tryAnother` is called if the machines then find the checkpoint damaged. */
+  /**
+   * Chooses and verifies the checkpoint to load. `tryAnother` is called if a machine later finds that checkpoint
+   * damaged.
+   */
   async #find(ahead: Ahead, tryAnother: () => void): Promise<LocalCheckpoint | undefined> {
     const { groupIdx, view, audit } = this.#group;
     const { store, self } = this.#shared;
@@ -92,11 +104,12 @@ export class GroupStart {
       await setAsideShortWrites(this.#shared, this.#group, all);
     const sound = store.list(groupIdx).filter(({ manifest }) => manifest.instanceId >= differsAt);
     const { above, usable } = candidates(sound, view);
-    // What the only voter has accepted is chosen. If that reaches the checkpoint, the log need not be replaced.
+    // A group's only voter need not install a checkpoint that its accepted values reach, because everything that it has
+    // accepted is chosen.
     const hasLog =
       isOnlyVoter(view.configuration, self.nodeId) && this.#end >= (above?.manifest.instanceId ?? 0);
     if (above !== undefined && !hasLog && (await this.#finish(above))) return undefined;
-    // The log will soon rely on it.
+    // Verify that checkpoint even though it is not installed, since the log will soon be deleted up to it.
     if (above !== undefined && hasLog) await this.#verified(above);
     for (const checkpoint of usable) {
       const local = await this.#verified(checkpoint);
@@ -116,8 +129,8 @@ export class GroupStart {
   }
 
   /**
-   * Installs a checkpoint above the log. Its installation was interrupted, or it has more than this log knows to be
-   * chosen. Returns false if another checkpoint is needed.
+   * Installs a checkpoint that is ahead of the log. Either its installation was interrupted, or it contains instances
+   * that this log does not know to be chosen. Returns false if another checkpoint is needed.
    */
   async #finish(checkpoint: StoredCheckpoint): Promise<boolean> {
     const { installation, replay } = this.#parts;
@@ -138,8 +151,9 @@ export class GroupStart {
   }
 
   /**
-   * The only voter may have made this checkpoint from a damaged file just before a crash, and no peer could mend that. So
-   * its start waits for as long as the check cannot be made.
+   * Whether a checkpoint counts as checked at the start. Only a group's sole voter runs the check: it may have made the
+   * checkpoint from a damaged file just before a crash, and no peer could repair that. So its start waits for as long
+   * as the check cannot be completed.
    */
   async #isChecked(checkpoint: StoredCheckpoint): Promise<boolean> {
     if (!isOnlyVoter(this.#group.view.configuration, this.#shared.self.nodeId)) return true;
@@ -149,7 +163,7 @@ export class GroupStart {
         await this.#parts.checks.check(checkpoint);
         return true;
       } catch {
-        // It was found damaged.
+        // Stop retrying if the checkpoint has left the store, which means that it was found damaged.
         if (store.get(checkpoint.groupIdx, checkpoint.id) === undefined) break;
       }
       await sleep(clock, TIMEOUTS.pollMs);

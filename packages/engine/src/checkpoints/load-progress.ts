@@ -24,7 +24,7 @@ export const followReading = async <T>(
   const before = store.bytesRead(checkpoint);
   let steps = 0;
   const ended = longOperations.begin({ kind, groupIdx }, () => {
-    // A load may verify the files first. The count begins again with the second pass.
+    // Count from zero again in the second pass, since a load may read the files twice, first to verify them.
     const bytes = store.bytesRead(checkpoint) - before;
     return { done: Math.min(total, bytes > total ? bytes - total : bytes), total, steps };
   });

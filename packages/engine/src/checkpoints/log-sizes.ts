@@ -1,11 +1,15 @@
 /**
- * Knows roughly how many bytes each stretch of a group's log has, so that it can be kept by size. Nothing is stored:
- * what this process executes is counted on the way, and older log is read, backwards, when its size matters.
+ * Estimates how many bytes each range of a group's log has, so that the log can be limited by size. Nothing is stored
+ * on disk. The instances that this process executes are counted as they pass. Older log is read backwards when its size
+ * matters.
  */
 
 import { decodeBatch, type LogRecord } from '@gaios/sm-base';
 
-/** `bytes` counts the log up to and including the instance, from an arbitrary origin. */
+/**
+ * A point in the log. `bytes` is the size of the log up to and including this instance, counted from an arbitrary
+ * origin.
+ */
 interface Mark {
   instanceId: number;
   bytes: number;
@@ -17,7 +21,10 @@ const PAGE_INSTANCES = 2_000;
 
 type Read = (range: { from: number; to: number; bytesMax: number }) => Promise<readonly LogRecord[]>;
 
-/** The time of an instance. A no-op has none, so it gets that of the next value. What is deleted counts as old. */
+/**
+ * Returns the time at which an instance was proposed. A no-op has no time, so it gets the time of the next value up to
+ * `upTo`, or Infinity if there is none. For a deleted instance, the result is 0.
+ */
 export const timeFrom = async (log: { read: Read }, instanceId: number, upTo: number): Promise<number> => {
   for (let at = instanceId; at <= upTo; at++) {
     const [record] = await log.read({ from: at, to: at, bytesMax: 0 });
@@ -30,7 +37,7 @@ export const timeFrom = async (log: { read: Read }, instanceId: number, upTo: nu
 
 export class LogSizes {
   readonly #grainBytes: number;
-  /** Ascending. Between two marks, all instances count as equally large. */
+  /** The known points, in ascending order. All instances between two marks are assumed to be equally large. */
   readonly #marks: [Mark, ...Mark[]];
   #pageInstances = 1;
 
@@ -63,8 +70,8 @@ export class LogSizes {
   }
 
   /**
-   * The first instance from which the log up to `upTo` has at most `bytesMax`. Undefined: all that is measured of it is
-   * within this bound.
+   * Returns the first instance from which the log up to `upTo` has at most `bytesMax` bytes. Returns undefined if all
+   * the measured log up to `upTo` fits within that size.
    */
   firstWithin(upTo: number, bytesMax: number): number | undefined {
     if (bytesMax === 0) return upTo + 1;
@@ -74,14 +81,18 @@ export class LogSizes {
     return Math.ceil(this.#interpolate('bytes', bytes, 'instanceId')) + 1;
   }
 
-  /** Reads one page of the log before what is measured, but nothing below `floor`. Rejects as `read` does. */
+  /**
+   * Extends the measured range backwards by reading one page of older log, but nothing below `floor`. Rejects as `read`
+   * does.
+   */
   async measure(read: Read, floor: number): Promise<void> {
     const [first] = this.#marks;
     const to = first.instanceId;
     const from = Math.max(floor, to + 1 - this.#pageInstances);
     const records = await read({ from, to, bytesMax: PAGE_BYTES });
     if (this.#marks[0] !== first) return;
-    // The page ended early, and its end is needed first.
+    // If the page did not reach `to`, try a smaller range next time. The measured range grows backwards, so the page's
+    // end is needed first.
     if (records.length > 0 && records.at(-1)?.instanceId !== to) {
       this.#pageInstances = Math.ceil((to + 1 - from) / 4);
       return;

@@ -1,6 +1,6 @@
 /**
- * Opens the users' machines of one group before anything else is asked of them, and closes them when nothing else is under
- * way (docs/state-machines.md, "What may overlap").
+ * Opens the users' machines of one group before any other of their methods is called, and closes them when no other
+ * call is under way (docs/state-machines.md, "What may overlap").
  */
 
 import { CLOSE_GROUP, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
@@ -10,9 +10,15 @@ import type { CheckpointedGroup } from './types.ts';
 
 export class MachineLifecycle {
   readonly group: CheckpointedGroup;
-  /** Rejects with what a machine throws. Undefined: no machine has to be opened. */
+  /**
+   * Resolves when all machines are open, and rejects with what a machine throws. Undefined if no machine has to be
+   * opened.
+   */
   readonly opened: Promise<void> | undefined;
-  /** What the closing waits for, as a part of a sentence. Undefined before it begins, and after it has ended. */
+  /**
+   * Describes what `close` is currently waiting for, for use in a message. Undefined before the closing begins, and
+   * after it has ended.
+   */
   waitsFor: string | undefined;
   readonly #telemetry: Telemetry;
   readonly #unopened: Set<StateMachine>;

@@ -1,9 +1,11 @@
 /**
- * One group's part in a backup that is one moment of the cluster (docs/internals/protocol.md, "The moment of a backup").
+ * One group's part in a backup that captures the whole cluster at one moment (docs/internals/protocol.md, "The moment
+ * of a backup").
  *
- * Every replica executes nothing after the moment's marker until the moment is released or cancelled, or its time is up.
- * The backup releases it once the markers of all groups are chosen. So nothing before any marker can depend on anything
- * after another. The node that has proposed the marker is the *source*, from which the backup takes the checkpoint.
+ * The backup puts a marker into the log of each group. After that marker, every replica executes nothing until the
+ * moment is released or cancelled, or its time is up. The backup releases the moment once the markers of all groups are
+ * chosen. So nothing before one group's marker can depend on anything after another group's marker. The node that has
+ * proposed a marker is the group's *source*, from which the backup takes the checkpoint.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -22,11 +24,13 @@ import {
 } from './marker.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 
-/** A backup may ask any replica for its checkpoint of one of so many last moments. */
+/**
+ * How many of the latest moments a replica remembers. A backup may ask any replica for its checkpoint of one of them.
+ */
 const MOMENTS_KEPT = 4;
 const PAGE_BYTES = 256 * 1024;
 
-/** Where the marker of a moment was chosen. */
+/** The id of a moment, and the instance at which its marker was chosen. */
 export interface MarkedMoment extends Pick<Moment, 'id'> {
   readonly instanceId: number;
 }
@@ -34,14 +38,20 @@ export interface MarkedMoment extends Pick<Moment, 'id'> {
 export interface MarkOptions {
   /** How long the marker may take to be chosen. */
   readonly timeoutMs: number;
-  /** If it is given, this node's checkpoint is a temporary one. */
+  /** If this function is given, this node makes a temporary checkpoint, in the folder that the function creates. */
   readonly newFolder?: NewTemporaryFolder | undefined;
-  /** Called as soon as the checkpoint is made. Unless this takes a hold on it, it may be deleted at any time. */
+  /**
+   * Called as soon as the checkpoint is made. Unless this function takes a hold on the checkpoint, it may be deleted at
+   * any time.
+   */
   readonly hold: (made: CheckpointInfo) => void;
 }
 
 export interface Marking {
-  /** Resolves when the marker is chosen. It does not wait for the execution, so that a slow group holds up no other. */
+  /**
+   * Resolves with the marker's instance when the marker is chosen. It does not wait for the execution, so that a slow
+   * group holds up no other.
+   */
   readonly chosen: Promise<number>;
   readonly made: Promise<CheckpointInfo>;
 }
@@ -53,16 +63,19 @@ interface Executed {
   readonly ended: Promise<void>;
 }
 
-/** The moment of which this node is the source, until its checkpoint is made. */
+/** The moment whose marker this node has proposed. It is kept until this node has made the moment's checkpoint. */
 interface Own extends Marking {
   readonly id: string;
-  /** What the backup has decided, if that has come before the marker was executed. */
+  /**
+   * Whether the backup has released or cancelled the moment. It is needed if that happens before the marker is executed
+   * here.
+   */
   end?: MomentEnd;
 }
 
 type Step = 'take' | MomentEnd;
 
-/** The first of these steps of a moment in the log, from an instance on. */
+/** A search of the log, from the instance `from` on, for the first entry with one of these steps of a moment. */
 interface Search<S extends Step> {
   readonly id: string;
   readonly steps: readonly S[];
@@ -101,7 +114,10 @@ export class GroupMoments {
 
   // ---------------------------------------------------------------- every replica
 
-  /** A marker is being executed. It holds in a replay, too, since a restart may be quicker than the backup. */
+  /**
+   * Pauses execution after a moment's marker until the moment ends, and then makes the checkpoint. It also pauses while
+   * the log is replayed after a restart, since the backup may still be running.
+   */
   marked(instanceId: number, { id, holdMs }: Moment, isReplayed: boolean): void {
     const resume = this.#group.executor.hold(instanceId);
     const released = this.#group.slowProposals?.heldForBackup(this.#group.groupIdx);
@@ -110,7 +126,8 @@ export class GroupMoments {
     const endHold = (end: MomentEnd | 'timeout'): void => {
       if (!this.#alarms.delete(alarm)) return;
       alarm.cancel();
-      // The backup must not trust a release that comes after this, even if its own clock has stood still.
+      // After a timeout, put a `cancel` into the log. The backup then distrusts any later release, even if its own
+      // clock has stood still.
       if (end === 'timeout') this.#say({ kind: 'cancel', moment: { id } }).catch(nothing);
       if (end !== 'cancel' && !isReplayed && !this.keepsEarlier(instanceId))
         this.#creation.marked(instanceId, true);
@@ -129,13 +146,19 @@ export class GroupMoments {
     );
   }
 
-  /** Whether the marker at this instance must make no checkpoint here, since that would replace the one of a backup. */
+  /**
+   * Whether this node must skip the checkpoint of the marker at this instance, because it would abort an earlier
+   * checkpoint that is being made for a backup.
+   */
   keepsEarlier(instanceId: number): boolean {
     const own = this.#own && this.#executed.get(this.#own.id);
     return own !== undefined && own.instanceId < instanceId;
   }
 
-  /** This replica's checkpoint of a moment. Rejects with CHECKPOINT_NOT_FOUND, GROUP_STALLED, and as making it does. */
+  /**
+   * Resolves with this replica's checkpoint of a moment. Rejects with CHECKPOINT_NOT_FOUND, GROUP_STALLED, or the error
+   * with which the checkpoint has failed.
+   */
   async checkpointOf({ id, instanceId }: MarkedMoment): Promise<CheckpointInfo> {
     const { executor, groupIdx } = this.#group;
     if (!this.#executed.has(id)) {
@@ -144,7 +167,8 @@ export class GroupMoments {
     }
     const executed = this.#executed.get(id);
     await executed?.ended;
-    // A marker that was chosen too early is executed at a later instance, and the group has not held in between.
+    // The checkpoint counts only if the marker was executed at the expected instance. A marker that was chosen before
+    // an earlier proposal of its node is executed at a later instance, and the group has not paused in between.
     const made = executed?.instanceId === instanceId ? await this.#madeAt(instanceId) : undefined;
     if (made?.manifest.instanceId === instanceId) return infoOf(made);
     const detail = `node ${this.#shared.self.nodeId} has no checkpoint of the moment of the backup`;
@@ -170,7 +194,10 @@ export class GroupMoments {
     while (this.#own !== undefined) await this.#own.made.catch(nothing);
   }
 
-  /** The group is about to be destroyed. Returns whether a backup still waits for its checkpoint. */
+  /**
+   * Writes a backup's pending checkpoint at once, because the group is about to be destroyed. Returns whether a backup
+   * still waits for that checkpoint.
+   */
   hurry(): boolean {
     if (this.isSource) this.#creation.hurry();
     return this.isSource;
@@ -202,14 +229,18 @@ export class GroupMoments {
     return { chosen, made };
   }
 
-  /** Lets the group go on without a checkpoint. If the entry is lost, the time ends the holds. */
+  /**
+   * Cancels a moment, so that the group goes on without a checkpoint. If the `cancel` entry is lost, the other replicas
+   * go on when `holdMs` has passed.
+   */
   cancel(id: string): void {
     this.#end(id, 'cancel').catch(nothing);
   }
 
   /**
-   * Call when the markers of all groups are chosen. Resolves with whether the log shows that no replica has given up
-   * before. Rejects as a proposal does.
+   * Releases a moment, so that the replicas go on. Call when the markers of all groups are chosen. Resolves with true
+   * if the release is in the log before any `cancel`, which a replica proposes when its pause times out. Rejects as a
+   * proposal does.
    */
   async release(id: string, timeoutMs: number): Promise<boolean> {
     const instanceId = this.#own?.id === id ? await this.#own.chosen : undefined;
@@ -218,7 +249,10 @@ export class GroupMoments {
     return step === 'release';
   }
 
-  /** This replica goes on at once. The entry may have to wait for that, behind a proposal that its caller has given up. */
+  /**
+   * Ends this replica's pause at once, and proposes the entry that ends the pause of the others. It cannot wait for
+   * that entry, which may be stuck behind a proposal that its caller has given up, until this replica goes on.
+   */
   #end(id: string, kind: MomentEnd): Promise<unknown> {
     if (this.#own?.id === id) this.#own.end = kind;
     this.#executed.get(id)?.endHold(kind);
@@ -227,13 +261,19 @@ export class GroupMoments {
 
   // ---------------------------------------------------------------- inside
 
-  /** A proposal that is given up holds back the later ones, so its limit is longer than any hold. */
+  /**
+   * Proposes a step of a moment. The timeout is longer than any pause, because a proposal that times out would delay
+   * the later ones.
+   */
   #say(value: MarkerValue): Promise<unknown> {
     const options = { timeoutMs: 2 * HOLD_MS_MAX, waitForRoom: true };
     return this.#group.proposals.propose(markerOf(value), options, true);
   }
 
-  /** Undefined if the checkpoint was skipped or given up. */
+  /**
+   * Resolves with the checkpoint of the marker at this instance, or with undefined if that checkpoint was skipped or
+   * aborted.
+   */
   #madeAt(instanceId: number): Promise<StoredCheckpoint | undefined> {
     return this.#creation.at(instanceId).catch((error: unknown) => {
       if (error instanceof GaiosError && error.code === 'ABORTED') return undefined;
@@ -256,7 +296,7 @@ export class GroupMoments {
     return limited(this.#shared.clock, found, limits).finally(() => (isWanted = false));
   }
 
-  /** Reads the chosen values ahead of the execution, until one has what is searched. */
+  /** Reads the chosen values, ahead of their execution, until one contains a step that the search is for. */
   async #find<S extends Step>({ id, steps, from }: Search<S>, isWanted: () => boolean): Promise<Found<S>> {
     const { executor, logRepair, groupIdx } = this.#group;
     for (let next = from; ;) {

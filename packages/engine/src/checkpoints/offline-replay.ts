@@ -1,6 +1,6 @@
 /**
- * The rules of execution for a log that is read without a node (`gaios log`). They are the node's own, assembled
- * without replica, transport and clock.
+ * Applies the rules of execution to a log that is read without a running node (`gaios log`). It uses the same code as a
+ * node, but without a replica, a transport or a clock.
  */
 
 import { DIRECTORY_SM_ID, SYSTEM_SM_ID } from '@gaios/sm-base';
@@ -16,7 +16,10 @@ import { CheckpointMarker } from './marker.ts';
 import { SecondState } from './replay.ts';
 import { baseOf, candidates } from './startup.ts';
 
-/** No proposal is that of this process. The members come from the log's first configuration. */
+/**
+ * Returns an empty framework state. Its node id is 0, so that no proposal counts as this process's own. The members
+ * come from the log's first configuration.
+ */
 const emptyState = (life: number): ReplayState => {
   replaceCodePointAt();
   return new ReplayState({ nodeId: 0, storageId: '', boot: 0 }, { members: [], life });
@@ -37,7 +40,7 @@ export class OfflineState {
   readonly #second: SecondState;
   readonly #groupIdx: number;
 
-  /** `more`: the machines with reserved ids that the services have in this group. */
+  /** `more` lists the built-in machines, with reserved ids, that the services run in this group. */
   constructor(groupIdx: number, life: number, more: SecondState['builtIn'] = []) {
     this.#state = emptyState(life);
     this.#second = new SecondState(
@@ -62,7 +65,10 @@ export class OfflineState {
     return declarationOf(this.#state.declarations, smId).version;
   }
 
-  /** Changes the version in force, and its steps. Only `gaios dev` may do that, since it makes a new cluster for each edit. */
+  /**
+   * Overwrites a machine's version in force, and its `versionSteps`. Only `gaios dev` may do that, since it makes a new
+   * cluster for each edit.
+   */
   redeclare(smId: number, version: number, versionSteps: number): void {
     const snapshot = this.#state.snapshot();
     const declarations = snapshot.declarations.map((each) =>
@@ -79,17 +85,25 @@ export class OfflineState {
     return this.#state.checksum;
   }
 
-  /** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_DAMAGED, STORAGE_NEWER_FORMAT */
+  /**
+   * Loads the framework's state from a checkpoint. @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_DAMAGED,
+   * STORAGE_NEWER_FORMAT
+   */
   restore(checkpoint: StoredCheckpoint, framework: Uint8Array): void {
     this.#second.restore(framework, baseOf(checkpoint));
   }
 
-  /** Call once for each instance, in order. */
+  /**
+   * Returns the operations of an instance that the users' machines must execute. Call once for each instance, in order.
+   */
   open(instanceId: number, value: Uint8Array): readonly ReplayOperation[] {
     return this.#second.open(instanceId, value);
   }
 
-  /** Like `open`, for a caller that executes each operation before it takes the next. `result` gives the last one's. */
+  /**
+   * Like `open`, for a caller that executes each operation before it takes the next. `result` must return the result of
+   * the operation that was executed last.
+   */
   each(instanceId: number, value: Uint8Array, result: () => unknown): Iterable<ReplayOperation> {
     return this.#second.each(instanceId, value, result);
   }

@@ -1,4 +1,4 @@
-/** The engine's part of a purge in one group: a new checkpoint takes the place of all others, and of the old log. */
+/** The engine's part of a purge in one group. A new checkpoint replaces all older checkpoints and the old log. */
 
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';
@@ -33,14 +33,16 @@ export class GroupPurge {
     this.#parts = parts;
   }
 
-  /** Makes a checkpoint of the present state. Also rejects as making and checking any checkpoint do. */
+  /** Makes and checks a checkpoint of the present state. Also rejects with any error of the checkpoint or its check. */
   async checkpoint(): Promise<StoredCheckpoint> {
     const { creation, checks } = this.#parts;
     const { groupIdx, condition, requestIds } = this.#group;
     creation.checkOffered();
-    // The checkpoint would do all of that in one turn.
+    // Finish erasing old results of requests in small steps. The checkpoint would otherwise do all of that work in one
+    // turn of the event loop.
     while (requestIds.eraseMore()) await sleep(this.#shared.clock, 0);
-    // The log and the older checkpoints may be all that can mend it.
+    // Refuse to purge a replica whose state is suspect. The log and the older checkpoints may be the only way to repair
+    // it.
     if (isSuspect(condition.now) || this.#shared.store.differsAt(groupIdx) > 0)
       throw new GaiosError('REPLICA_DIFFERS', undefined, { facts: { groupIdx } });
     const made = await creation.now();
@@ -48,7 +50,7 @@ export class GroupPurge {
     return made;
   }
 
-  /** Removes what is older than this checkpoint, also if it was only received in part. */
+  /** Removes all checkpoints that are older than this one, and any checkpoint that was only partly received. */
   async removeBefore(checkpoint: StoredCheckpoint): Promise<void> {
     const { state } = this.#parts.transfer;
     if (state !== 'idle' && state !== 'catching-up') throw busy('a checkpoint is being received');
@@ -67,7 +69,10 @@ export class GroupPurge {
     return below;
   }
 
-  /** The first instance up to `upTo` that the log has, and that was proposed after this time. Otherwise a later one. */
+  /**
+   * Returns the first instance of the log that was proposed after this time, by a binary search. If there is none up to
+   * `upTo`, it returns a later instance.
+   */
   async firstAfter(timeMs: number, upTo: number): Promise<number> {
     if (timeMs === Infinity) return upTo + 1;
     let [from, to] = [this.#group.view.minChosen, upTo + 1];

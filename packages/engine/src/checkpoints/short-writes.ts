@@ -1,7 +1,8 @@
 /**
- * Keeps a start from loading a checkpoint in which Gaios 0.7.0 or earlier wrote a text wrongly, if the log can take its place
- * (CHANGELOG.md, "Changed texts"). Such a checkpoint matches its hashes. If nothing can take its place, it is loaded as
- * those versions did, since it has the only copy of all the other values.
+ * Gaios 0.7.0 and earlier could write a long text wrongly into a snapshot (CHANGELOG.md, "Changed texts"), which is
+ * called a short write here. Such a checkpoint still matches its hashes. This file keeps a start from loading it, if
+ * replaying the log can restore the state instead. Otherwise the checkpoint is loaded as those versions did, since it
+ * has the only copy of all the other values.
  */
 
 import type { StoredCheckpoint } from '@gaios/checkpoint';
@@ -15,13 +16,22 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** How much log is read at a time. */
 const PAGE_BYTES = 256 * 1024;
-/** A voter reports its hashes right after a checkpoint's marker. A node that does not report must not read its whole log. */
+/**
+ * How much log after a checkpoint is searched for this node's report of its hashes. A voter reports right after the
+ * checkpoint's marker. The limit keeps a node that never reports from reading its whole log.
+ */
 const REPORT_WITHIN_BYTES = 16 * 1024 * 1024;
-/** In a group that has been idle since a checkpoint, the last report is among so many instances before it. */
+/**
+ * How many instances before a checkpoint are searched for the last report, in a group that has been idle since the
+ * checkpoint.
+ */
 const REPORT_BEFORE_INSTANCES = 64;
-/** The ids of the lock, the queue and the map. Their sources change with Gaios, but their old entries keep their outcomes. */
+/**
+ * The ids of the built-in lock, queue and map. Their source code changes with Gaios, but their old entries keep their
+ * outcomes, so a replay is safe.
+ */
 const RECIPE_SM_IDS = new Set([99_000_001, 99_000_002, 99_000_003]);
-/** A smaller snapshot was always written whole (`SHORT_WRITE_BYTES_MIN` of `machine`). */
+/** A snapshot below this size was always written correctly (`SHORT_WRITE_BYTES_MIN` of the package `machine`). */
 const SNAPSHOT_BYTES_MIN = 8192;
 
 const DAMAGE = 'Gaios 0.7.0 or earlier seems to have changed a long text in it';
@@ -36,7 +46,10 @@ export const proneMachines = (group: CheckpointedGroup, { manifest }: StoredChec
         manifest.files.some(({ smId, size }) => smId === machine.smId && size >= SNAPSHOT_BYTES_MIN),
     );
 
-/** `usable`: the checkpoints from which the log continues, newest first. Never rejects. */
+/**
+ * Sets aside the newest checkpoints that have a wrongly written text, if the log can replace them. `usable` lists the
+ * checkpoints from which the log continues, newest first. Never rejects.
+ */
 export const setAsideShortWrites = async (
   shared: CheckpointShared,
   group: CheckpointedGroup,
@@ -63,7 +76,7 @@ export const setAsideShortWrites = async (
       await setAsideCheckpoint(shared, checkpoint, error);
     }
   } catch (error) {
-    // The start meets the same trouble, and knows what to do about it.
+    // Only log the error. The start itself will run into the same problem, and handles it.
     telemetry.log('debug', 'the texts of a checkpoint could not be examined', { groupIdx, error });
   }
 };
@@ -85,7 +98,10 @@ const hasShortWrite = async (
   return isFound;
 };
 
-/** A manifest does not say which version has made it. This node's next report in the log does, or else its last one. */
+/**
+ * Finds a report of this node that tells whether the checkpoint was made by an affected version of Gaios, which the
+ * manifest does not say. It takes the first report in the log after the checkpoint, or else the last one before it.
+ */
 const ownReportNear = async (
   group: CheckpointedGroup,
   self: number,
@@ -105,8 +121,9 @@ const ownReportNear = async (
 };
 
 /**
- * Whether the state follows from the log after `older`, or from the whole log: no operator has chosen it, and the classes
- * that would execute the log again are those that have executed it. Rejects if the checkpoint or the log is damaged.
+ * Whether replaying the log after `older`, or the whole log, would reproduce the state. That is so if no operator has
+ * chosen a state by hand, and the classes that would execute the log are the same that executed it originally. Rejects
+ * if the checkpoint or the log is damaged.
  */
 const canReplay = async (
   { store }: CheckpointShared,

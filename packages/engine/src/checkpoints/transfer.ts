@@ -37,7 +37,10 @@ interface TransferParts {
 export class CheckpointTransfer {
   /** Created when first needed. Most groups never send or receive a checkpoint. */
   exchange: CheckpointExchange | undefined;
-  /** Whether the offer that the group last wanted to take was large. That tells which kind of place it needs. */
+  /**
+   * Whether the checkpoint that the group last chose to fetch was large. Large and small checkpoints have separate
+   * transfer slots.
+   */
   isLarge = false;
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
@@ -63,12 +66,13 @@ export class CheckpointTransfer {
     return this.exchange?.fetcher.state ?? 'idle';
   }
 
-  /** Whether the group takes up one of the places for groups that ask or receive. */
+  /** Whether the group occupies one of the node's limited slots for asking for a checkpoint or receiving one. */
   get isBusy(): boolean {
     if (this.#stopped) return false;
     const { executor } = this.#group;
-    // A machine that never finishes loading does not keep other groups from their checkpoints. Nor does a stalled
-    // group: it may lack a machine that only the checkpoint of group 0 can provide.
+    // Free the slot during a long load, so that a machine that never finishes does not keep other groups from their
+    // checkpoints. Also free it if the group is stalled, since it may lack a machine that only the checkpoint of group
+    // 0 can provide.
     if (this.state === 'installing') return executor.longLoad === undefined && !executor.isStalled;
     return this.state === 'asking' || this.state === 'receiving' || this.exchange?.fetcher.isLooking === true;
   }
@@ -86,8 +90,9 @@ export class CheckpointTransfer {
   }
 
   /**
-   * Whether the group waits for the sender of its checkpoint, which may have the missing log. If so, it asks for
-   * another checkpoint later if need be. Call this when no live peer has the missing log.
+   * Whether the group should still wait for the sender of its checkpoint, which may have the missing log. If so, it
+   * sets a timer to ask for another checkpoint later, if one is still needed. Call this when no live peer has the
+   * missing log.
    */
   awaitsSender(): boolean {
     const leftMs = this.#catchingUp?.patienceLeftMs ?? 0;
@@ -96,7 +101,7 @@ export class CheckpointTransfer {
     return true;
   }
 
-  /** Stops offering this node's checkpoints. */
+  /** Ends the running transfers of this node's checkpoints to other nodes. */
   withdraw(): void {
     this.exchange?.provider.withdraw();
   }
@@ -115,7 +120,10 @@ export class CheckpointTransfer {
     await this.exchange?.stop();
   }
 
-  /** The instance that a checkpoint must exceed to help the group. While one is being loaded, the log after it counts. */
+  /**
+   * The instance that a checkpoint must exceed to be useful to the group. While a checkpoint is being loaded, the log
+   * after it counts as present, too.
+   */
   get #neededAbove(): number {
     const { groupIdx, view, executor } = this.#group;
     if (!this.#parts.isLost() || executor.isRestoring) return view.chosenUpTo;
@@ -134,10 +142,11 @@ export class CheckpointTransfer {
       bucket: shared.sending,
       event: (event) => (this.#tell[event.kind] as (event: TransferEvent) => void)(event),
       gid: () => group.view.gid || group.bootstrap.gid,
-      // A node that knows nothing of the group yet trusts a sender that speaks for the group.
+      // A node that does not know the group's gid yet accepts any checkpoint that a sender offers for the group.
       isOurs: (state) => group.view.gid === 0 || isStateOf(group.view.configuration, state),
-      // A node with an empty disk knows the members only from its options, and all of these may have left. The leader
-      // is a member, and so may be a node that has more of the log.
+      // Ask the known peers, the leader, and any node that has more log. A node with an empty disk knows the members
+      // only from its options, and all of those may have left. The leader is certainly a member, and a node with more
+      // log may be one.
       peers: () => {
         const { source } = group.condition.now;
         if (source !== 0) return [source];
@@ -149,7 +158,8 @@ export class CheckpointTransfer {
       chosenUpTo: () => this.#neededAbove,
       minChosen: () => group.view.minChosen,
       isLeader: () => group.leads,
-      // The log on disk may contain the report that this replica differs. So it must be executed first.
+      // Offer checkpoints only after the log on disk is executed, since it may contain the report that this replica
+      // differs.
       isSound: () => !isSuspect(group.condition.now) && group.hasReplayed,
       isChecked: (checkpoint) => checks.mayPassOn(checkpoint),
       check: (checkpoint) => checks.begin(checkpoint),

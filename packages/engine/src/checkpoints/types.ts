@@ -31,7 +31,10 @@ import type { DiskStatus } from '../api/types.ts';
 import type { Semaphore } from '../util/semaphore.ts';
 import type { LongOperations } from '../context/long-operations.ts';
 
-/** Log that is being copied elsewhere is kept as for a lagging peer, but within this share of the limit in bytes. */
+/**
+ * Keeps the log after `copiedUpTo`, which has yet to be copied elsewhere. That log is kept like the log for a lagging
+ * peer, but only within `share` of the limit in bytes.
+ */
 export interface LogHold {
   readonly copiedUpTo: number;
   readonly share: number;
@@ -39,7 +42,10 @@ export interface LogHold {
 
 export interface CheckpointShared {
   readonly holdOf: (groupIdx: number, life: number) => LogHold | undefined;
-  /** Gives up the checkpoint that a group is making. Returns a promise if a machine has yet to be unlocked. */
+  /**
+   * Aborts the checkpoint that a group is making. If a machine is still locked, returns a promise that resolves when it
+   * is unlocked.
+   */
   readonly release: (groupIdx: number) => Promise<void> | undefined;
   /** The folder that each machine has last set aside in this process, by group and machine. */
   readonly setAside: Map<string, string>;
@@ -66,27 +72,30 @@ export interface CheckpointShared {
   readonly transfer: TransferOptions;
   readonly policy: PolicyOptions;
   readonly cleaner: CleanerOptions;
-  /** Bounds of the log that is kept: in any case, for a live peer, and for the receiver of a checkpoint. */
+  /**
+   * The limits in bytes on the log that is kept as a general reserve, for a lagging live peer, and for the receiver of
+   * a checkpoint.
+   */
   readonly logBytes: { readonly reserve: number; readonly lag: number; readonly transfer: number };
-  /** The room on the disk, if it is short. */
+  /** Returns the status of the disk if it is short of space, and otherwise undefined. */
   readonly shortage: () => DiskStatus | undefined;
   readonly valueBytesMax: number;
   readonly useReplayer: boolean;
   readonly timeoutMs: number;
-  /** The user is warned of a machine that has given nothing of its checkpoint for this long. */
+  /** If a machine's checkpoint makes no progress for this long, a warning is logged. */
   readonly silenceMs: number;
   readonly send: (to: number, message: CheckpointMessage) => void;
   readonly isUp: (nodeId: number) => boolean;
   readonly isLossy: (nodeId: number) => boolean;
-  /** The process that answers as that node, while it is up. */
+  /** Returns the identity of the process that currently runs as this node, or undefined if the node is down. */
   readonly speaker: (nodeId: number) => Identity | undefined;
   /** Asks a node how far it is in a group. `CheckpointManager.heard` gets the answer. */
   readonly askHowFar: (nodeId: number, group: CheckpointedGroup) => void;
-  /** A group lacks log that cannot be learned. */
+  /** Call when a group needs a checkpoint, because it cannot get the missing log from its peers. */
   readonly needs: (groupIdx: number) => void;
-  /** Whether the group has a place to receive a checkpoint. If not, it waits for one. */
+  /** Whether a slot is free for the group to receive a checkpoint. If not, the group is queued for one. */
   readonly admits: (groupIdx: number) => boolean;
-  /** A group has stopped asking or receiving, so another one may begin. */
+  /** Call when a group has stopped asking for a checkpoint or receiving one, so that another group may begin. */
   readonly received: () => void;
 }
 
@@ -97,7 +106,7 @@ export interface CheckpointedGroup {
   readonly bootstrap: GroupBootstrap;
   readonly view: ReplicaView;
   readonly members: readonly Member[];
-  /** Nodes that may have what this node lacks. */
+  /** The nodes that may have log or checkpoints which this node lacks. */
   readonly peers: readonly Member[];
   readonly machines: SMFac;
   readonly executor: Executor;
@@ -110,9 +119,9 @@ export interface CheckpointedGroup {
   readonly state: { readonly state: GroupState };
   readonly isStopped: boolean;
   readonly isRemoved: boolean;
-  /** The log that this node had on disk at its start is executed, or never will be. */
+  /** Whether the log that was on disk at the start has been executed, or never will be. */
   readonly hasReplayed: boolean;
-  /** The value that the group has to execute next is damaged, and nobody has it any more. */
+  /** Whether the value that the group has to execute next is damaged, and no peer has it any more. */
   readonly lacksRow: boolean;
   readonly leads: boolean;
   readonly replica: {
@@ -122,7 +131,7 @@ export interface CheckpointedGroup {
   };
   hurryBackup: (() => boolean) | undefined;
   refusal(forProposal: boolean): Error | undefined;
-  /** The group needs a checkpoint before it can execute its log. */
+  /** Tells the group that it needs a checkpoint before it can execute its log. */
   waitsForCheckpoint(): void;
   stop(error: unknown): void;
   readonly logRepair: Pick<LogRepair, 'lostUpTo' | 'read' | 'isMissed'>;

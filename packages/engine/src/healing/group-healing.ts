@@ -1,8 +1,8 @@
 /**
- * Heals a machine whose own files are damaged (docs/recovery.md, "A disk is damaged"). An error is only a sign, since a
- * read may fail for a moment, so the files are examined first while the replica serves. If they are damaged, the replica
- * stops, sets them aside, and rebuilds the machine from this node's checkpoint and log. If that is impossible, it loads
- * the state of another node.
+ * Heals a machine whose own files are damaged (docs/recovery.md, "A disk is damaged"). An error only suggests damage,
+ * since a read may fail temporarily. So the files are examined first, while the replica goes on serving. If they are
+ * damaged, the replica stops, sets them aside, and rebuilds the machine from this node's checkpoint and log. If that is
+ * impossible, it loads the state of another node.
  */
 
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
@@ -18,11 +18,17 @@ import { delay } from '../util/deadlines.ts';
 import { reasonOf } from '../util/errors.ts';
 import { rebuild } from './rebuild.ts';
 
-/** The time between two attempts while the disk fails, and the shortest rest after a false alarm. */
+/**
+ * The delay between two attempts while the disk fails. It is also the shortest pause before the next examination, after
+ * one has found no damage.
+ */
 const RETRY_MS = TIMEOUTS.pollMs;
-/** The user's SQL can raise false alarms all the time. The rest after each doubles, up to this many examinations' time. */
+/**
+ * Limits the pause between examinations, as a multiple of the time that one takes. The pause doubles after each
+ * examination that finds nothing, because the user's SQL can raise false alarms all the time.
+ */
 const REST_FACTOR_MAX = 64;
-/** The codes of errors that may pass. */
+/** The codes of errors that may be temporary, so that the step is retried. */
 const PASSING: readonly string[] = ['STORAGE_IO', 'STORAGE_FULL', 'STORAGE_LOCKED', 'UNAVAILABLE'];
 
 export interface HealingParts {
@@ -35,14 +41,17 @@ export interface HealingParts {
 
 export class GroupHealing {
   readonly #parts: HealingParts;
-  /** The machines that have shown a sign since their last examination began. */
+  /** The machines that have shown a sign of damage since their last examination began. */
   readonly #suspects = new Set<StateMachine>();
-  /** Damage that needs no examination, since a hash has shown it. */
+  /**
+   * The machines whose damage needs no examination, since a hash has already shown it. Each has a description of the
+   * damage.
+   */
   readonly #proven = new Map<StateMachine, string>();
   #isWorking = false;
   #falseAlarms = 0;
   #restsUntilMs = -Infinity;
-  /** Why the present step cannot be done, for the status. */
+  /** Why the current step of the healing keeps failing, as a message for the status. */
   #obstacle: string | undefined;
   #stopped = false;
 
@@ -58,7 +67,7 @@ export class GroupHealing {
     return this.#obstacle;
   }
 
-  /** Whether the group serves on this node, so all its machines have their state. */
+  /** Whether the group is serving on this node, which implies that all its machines have their state. */
   get isRunning(): boolean {
     const { condition, state } = this.#parts.group;
     return state.state === 'running' && serves(condition.now);
@@ -68,7 +77,9 @@ export class GroupHealing {
     examinerOf(machine, this.#parts.group.groupIdx)?.watch(() => this.#suspect(machine));
   }
 
-  /** A checkpoint of this machine is damaged, so the machine probably is, too. */
+  /**
+   * Has a machine examined at once, because its files in a checkpoint are damaged, so its own files probably are, too.
+   */
   #checkpointDamaged(smId: number, proven?: string): void {
     const machine = this.#parts.group.machines.get(smId);
     this.#restsUntilMs = -Infinity;
@@ -96,7 +107,7 @@ export class GroupHealing {
 
   async #work(): Promise<void> {
     const { node, group } = this.#parts;
-    // The sign came from within a call of the machine.
+    // Yield first, because the sign of damage was reported from within a call of the machine.
     await delay(node, 0);
     for (const machine of this.#suspects) {
       while (!this.#isOver && (group.executor.isRestoring || node.clock.monotonicMs() < this.#restsUntilMs))
@@ -104,7 +115,8 @@ export class GroupHealing {
       this.#suspects.delete(machine);
       const proven = this.#proven.get(machine);
       this.#proven.delete(machine);
-      // A replica that has stopped is about to get another state. If it keeps this one, the sign will come again.
+      // Skip the examination if the replica has stopped, since it is about to get another state. If it keeps this
+      // state, the damage will show again.
       if (this.#isOver || !serves(group.condition.now)) continue;
       const damage = await this.#examine(machine, proven);
       if (damage !== undefined) await this.#heal(machine, damage);
@@ -139,10 +151,11 @@ export class GroupHealing {
       const error = new GaiosError('STORAGE_DAMAGED', damage, { facts });
       condition.stop({ kind: 'examined', isDamaged: true }, executor.executedUpTo + 1, error);
       this.#falseAlarms = 0;
-      // As a restore, so that no checkpoint of another node is loaded at the same time.
+      // Run the rebuild as a restore of the executor, so that no checkpoint of another node is loaded at the same time.
       return installations.begin(this.#replace(machine, damage).then(() => undefined));
     };
-    // An operation that is under way would end the halt when it succeeds. A restore ends the condition `unchecked`.
+    // Stop the replica only between operations and outside a restore. An operation under way would undo the stop when
+    // it succeeds, and a restore ends the condition `unchecked`.
     while (!this.#isOver && (!executor.idle || executor.isRestoring)) {
       const stopped = executor.isRestoring
         ? undefined
@@ -169,7 +182,8 @@ export class GroupHealing {
         await this.#rebuild(machine).finally(() => this.#isOver || executor.machineAdded(machine));
       });
       if (this.#isOver || condition.now.kind !== 'damaged') return;
-      // The outcomes of the replay belong to rounds that are over.
+      // Reset the comparison of replicas, since the outcomes of the replayed operations belong to rounds of comparison
+      // that are over.
       audit.comparison.restored();
       this.#suspects.delete(machine);
       this.#proven.delete(machine);

@@ -1,6 +1,7 @@
 /**
- * Keeps a snapshot of each `SnapshotStateMachine` from before its first operation. A rebuild loads it if no checkpoint has the
- * machine yet. A new object would not do: the program may hold the old one, and the state may be outside the object.
+ * Keeps a snapshot of each `SnapshotStateMachine` from before its first operation. A rebuild loads this snapshot if no
+ * checkpoint contains the machine yet. Creating a new object would not work: the program may hold a reference to the
+ * old object, and the state may be outside the object.
  */
 
 import {
@@ -20,7 +21,7 @@ const WAIT_SHARE = 1 / 4;
 export class InitialStates {
   readonly #node: NodeContext;
   readonly #group: CheckpointedGroup;
-  /** By smId. */
+  /** The initial snapshots, by smId. */
   readonly #kept = new Map<number, SnapshotInMemory>();
 
   constructor(node: NodeContext, group: CheckpointedGroup) {
@@ -28,12 +29,15 @@ export class InitialStates {
     this.#group = group;
   }
 
-  /** Blocks the group while the snapshot is read. A machine that cannot give one runs all the same. */
+  /**
+   * Takes and keeps a machine's initial snapshot, and blocks the group meanwhile. A machine that cannot give a snapshot
+   * still runs.
+   */
   keep(machine: StateMachine, at: StateContext): void {
     if (isSnapshotMachine(machine)) void this.#keep(machine, at);
   }
 
-  /** Gives a machine its initial state back. Resolves with false if that was not kept. */
+  /** Resets a machine to its initial state. Resolves with false if no snapshot of that state was kept. */
   async load(machine: StateMachine, slices: Slices): Promise<boolean> {
     const kept = this.#kept.get(machine.smId);
     if (kept === undefined || !isSnapshotMachine(machine)) return false;
@@ -41,7 +45,7 @@ export class InitialStates {
     return true;
   }
 
-  /** Never rejects. */
+  /** Reads the machine's snapshot into memory. Never rejects. */
   async #keep(machine: SnapshotStateMachine, at: StateContext): Promise<void> {
     const { clock, telemetry, options } = this.#node;
     const { executor, groupIdx } = this.#group;

@@ -1,4 +1,7 @@
-/** The healing of machines on a node: a `GroupHealing` and a `MachineRestarts` for each running group, and what the status says of it. */
+/**
+ * Manages the healing of machines on a node. It has a `GroupHealing` and a `MachineRestarts` for each running group,
+ * and collects their notices for the status.
+ */
 
 import type { StateMachine } from '@gaios/sm-base';
 import { examinerOf, type SetAside } from '@gaios/sm-base/internal';
@@ -13,7 +16,10 @@ interface Found extends SetAside {
   readonly smId: number;
 }
 
-/** The healed database may have the name of the damaged one, so the notice no longer names it then. */
+/**
+ * Returns the status notice for a damaged machine. Once the machine is healed, the notice omits the damaged database,
+ * because the healed database may have the same name.
+ */
 const noticeOf = ({ groupIdx, smId, damage, keptIn }: Found, isHealed: boolean): string => {
   if (isHealed) {
     const advice = keptIn === '' ? '' : `. You can delete its old folder, ${keptIn}`;
@@ -39,7 +45,7 @@ export class HealingManager {
     this.#checkpoints = checkpoints;
   }
 
-  /** Messages for people. */
+  /** The messages about damage and healing that the status shows to the operator. */
   get notices(): readonly string[] {
     return [
       ...[...this.#found.values()].map((found) =>
@@ -55,7 +61,7 @@ export class HealingManager {
    * aside. The machine then gets its state from a checkpoint or the log, as if they were missing.
    */
   open(groupIdx: number, machine: StateMachine): void {
-    // Whether this is a valid machine is checked afterwards.
+    // `Object()` tolerates a value that is not a state machine. A later check rejects it.
     const setAside = examinerOf(Object(machine) as object, groupIdx)?.open();
     if (setAside !== undefined) this.#report(groupIdx, machine.smId, setAside);
   }

@@ -29,8 +29,9 @@ export interface Rebuild {
 }
 
 /**
- * `from` undefined: from the beginning of the log. The machine records its own position, so a second attempt may repeat
- * operations. Rejects with what the machine throws, and with STORAGE_DAMAGED if the log lacks a value.
+ * Loads the machine from the checkpoint `from`, and executes the log after it. If `from` is undefined, it begins at the
+ * start of the log. A second attempt may repeat operations, which is safe because the machine records its own position.
+ * Rejects with what the machine throws, and with STORAGE_DAMAGED if the log lacks a value.
  */
 export const rebuild = async (task: Rebuild, from: LocalCheckpoint | undefined): Promise<void> => {
   const { self, group, machine, slices, reached } = task;

@@ -1,7 +1,8 @@
 /**
- * Brings back a machine that has lost its state, as a restart of the node would: the machine loads a checkpoint, and executes the
- * log from there. The replica goes on voting meanwhile. A machine whose thread has ended begins with a new object. A dirty
- * machine, which has thrown halfway through an operation, keeps its object, so only a load can replace its state.
+ * Restores a machine that has lost its state, as a restart of the node would: the machine loads a checkpoint, and
+ * executes the log from there. The replica goes on voting meanwhile. There are two cases. A machine whose thread has
+ * ended begins with a new object. A machine that has thrown halfway through an operation is called dirty. It keeps its
+ * object, so only a load can replace its state.
  */
 
 import { needsReplay } from '@gaios/checkpoint';
@@ -23,11 +24,14 @@ import { delay } from '../util/deadlines.ts';
 import { InitialStates } from './initial-states.ts';
 import { rebuild } from './rebuild.ts';
 
-/** The pause before each attempt. It doubles while the group gets no further. */
+/**
+ * The bounds of the delay before each attempt. The delay doubles as long as the group makes no progress between
+ * attempts.
+ */
 const PAUSE_MIN_MS = 100;
 const PAUSE_MAX_MS = 5_000;
 
-/** Neither a checkpoint nor the initial state can replace the state of a dirty machine. */
+/** Thrown if there is neither a checkpoint nor an initial snapshot from which a dirty machine could be rebuilt. */
 class NoState extends Error {}
 
 export interface RestartsParts {
@@ -36,7 +40,9 @@ export interface RestartsParts {
   readonly checkpoints: Pick<GroupCheckpoints, 'withUsable' | 'creation' | 'replay'> | undefined;
 }
 
-/** Why a dirty machine stays so, and what helps. */
+/**
+ * The two possible endings of the notice about a machine that stays dirty. They give the reason, and say what helps.
+ */
 const NO_STATE =
   'this node has no checkpoint from which to rebuild it. Remove the cause, and restart the node. If the class never throws after it has changed its state, give it `static atomicExecute = true`';
 const NOT_YET = 'it could not be rebuilt yet. The log has the error, and the node keeps trying';
@@ -44,7 +50,7 @@ const NOT_YET = 'it could not be rebuilt yet. The log has the error, and the nod
 export class MachineRestarts implements Rebuilder {
   readonly #parts: RestartsParts;
   readonly #initial: InitialStates;
-  /** What has kept the last rebuild of a dirty machine from succeeding. */
+  /** The notice that says why the last rebuild of a dirty machine has failed. */
   #obstacle: string | undefined;
   readonly #lost = new Set<StateMachine>();
   #isWorking = false;
@@ -79,14 +85,17 @@ export class MachineRestarts implements Rebuilder {
     this.#initial.keep(machine, at);
   }
 
-  /** A checkpoint that is under way may have yet to ask the machine for its files. */
+  /**
+   * Called when a machine has thrown. Aborts any checkpoint under way, since it might otherwise copy the files of the
+   * dirty machine.
+   */
   threw(): void {
     this.#obstacle = undefined;
     this.#parts.checkpoints?.creation.abort();
   }
 
   async rebuild(dirty: StateMachine): Promise<boolean> {
-    // The machine may have thrown because its thread has ended. Then it gets a new object.
+    // Leave a machine whose thread has ended to `#work`, which gives it a new object. That may be why it has thrown.
     if (this.#lost.has(dirty)) return false;
     try {
       await this.#rebuild(dirty);
@@ -103,7 +112,8 @@ export class MachineRestarts implements Rebuilder {
     const { group, checkpoints } = this.#parts;
     await checkpoints?.creation.release();
     if (!needsReplay(dirty)) return void (await this.#replay(dirty, 'dirty'));
-    // A load replaces the second state, too. So the second execution begins again, for all machines that have one.
+    // A load also replaces the separate state that `executeForCheckpoint` builds. So restart the replay for
+    // checkpoints, and rebuild all machines that use it.
     await checkpoints?.replay.stop();
     let start: LocalCheckpoint | undefined;
     for (const machine of group.machines.users().filter(needsReplay))
@@ -140,7 +150,7 @@ export class MachineRestarts implements Rebuilder {
       while (!this.#isOver && executor.isRestoring) await delay(node, PAUSE_MIN_MS);
       if (this.#isOver) return;
       this.#lastAt = executor.executedUpTo;
-      // As a restore, so that nothing is executed or loaded at the same time.
+      // Run the restart as a restore of the executor, so that nothing is executed or loaded at the same time.
       await installations.begin(this.#restartAll());
     }
     this.#isWorking = false;
@@ -167,12 +177,15 @@ export class MachineRestarts implements Rebuilder {
     return undefined;
   }
 
-  /** The machine may be half rebuilt. Once it is closed, it refuses all calls, and the next attempt begins with a new object. */
+  /**
+   * Handles a failed restart by closing the machine, which may be half rebuilt. Once closed, it refuses all calls, and
+   * the next attempt begins with a new object.
+   */
   async #failed(machine: StateMachine, error: unknown): Promise<void> {
     const { node, group } = this.#parts;
     const facts = { groupIdx: group.groupIdx, smId: machine.smId };
     if (this.#isOver) return;
-    // No attempt would find the values that the log lacks.
+    // Stop the group if the log lacks values, since no further attempt would find them.
     if (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED')
       return group.stop(thrownBy(machine, error));
     this.#lost.add(machine);
@@ -199,8 +212,8 @@ export class MachineRestarts implements Rebuilder {
   // ---------------------------------------------------------------- both
 
   /**
-   * Brings a machine up to the next operation of its group, and resolves with the checkpoint at which it began. A machine that was
-   * just `opened` keeps its state, unless the checkpoint has more.
+   * Rebuilds a machine up to the next operation of its group, and resolves with the checkpoint from which it began. A
+   * machine that was just `opened` keeps its own state, unless the checkpoint is newer.
    */
   async #replay(machine: StateMachine, state: 'opened' | 'dirty'): Promise<LocalCheckpoint | undefined> {
     const { node, group, checkpoints } = this.#parts;
@@ -220,7 +233,10 @@ export class MachineRestarts implements Rebuilder {
     return start;
   }
 
-  /** A checkpoint has no state of a machine whose first operation came later. */
+  /**
+   * Resets a dirty machine to its initial state, unless the checkpoint will replace its state. A checkpoint does not
+   * contain a machine whose first operation came later.
+   */
   async #emptyUnlessLoaded(
     machine: StateMachine,
     from: LocalCheckpoint | undefined,

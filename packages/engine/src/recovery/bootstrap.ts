@@ -1,4 +1,7 @@
-/** What a group starts with: the options for an initial group, or the group's entry in the directory of groups. */
+/**
+ * Determines the initial configuration of a group. An initial group takes it from the options, and any other group from
+ * its entry in the directory of groups.
+ */
 
 import {
   decodeConcluded,
@@ -12,22 +15,30 @@ import type { GroupEntry } from '@gaios/config-sm';
 import type { CheckedOptions } from '../api/options.ts';
 
 export interface GroupBootstrap {
-  /** The nodes that bootstrap the group. If it is bootstrapped already: the nodes to learn it from. */
+  /**
+   * The nodes that bootstrap the group. If the group is already bootstrapped, these are the nodes from which to learn
+   * its log.
+   */
   readonly members: readonly Member[];
-  /** The gid to bootstrap the group with; 0: a random one is drawn. */
+  /** The gid to bootstrap the group with. If it is 0, a random gid is chosen. */
   readonly gid: number;
-  /** Counts the groups under this index; 0: an initial group. */
+  /**
+   * The incarnation number, which counts the groups that were created under this index. It is 0 for an initial group.
+   */
   readonly life: number;
   readonly kind: string;
   /** How many groups are bootstrapped together with group 0. Other groups lack this field. */
   readonly initialGroups?: number;
-  /** The disks of which a majority bootstraps the group. Absent: it takes all voters, or the group is bootstrapped. */
+  /**
+   * The voters' disks, a majority of which is enough to bootstrap the group. If absent, the bootstrap needs all voters,
+   * or has already happened.
+   */
   readonly founders?: readonly Speaker[];
 }
 
 /**
- * What a group starts from, given its entry in the directory. If the group is already bootstrapped, this node begins as a
- * learner. Its log will say what role it has by now.
+ * Returns the initial configuration of a group, given its entry in the directory. If the group is already bootstrapped,
+ * this node begins as a learner, and finds its current role in the log.
  */
 export const bootstrapOf = (
   { members, gid, life, kind, version }: GroupEntry,
@@ -45,7 +56,7 @@ export const bootstrapOf = (
   ...(founders && { founders }),
 });
 
-/** What the disk holds of a group. */
+/** Identifies which incarnation of a group is stored on the disk. */
 export interface StoredIncarnation {
   readonly life: number;
   /** The group's gid, or 0 if it is not bootstrapped yet, as far as the disk knows. */
@@ -61,14 +72,16 @@ export const storedIncarnation = ({ stored }: StoredReplica): StoredIncarnation 
 };
 
 /**
- * How many groups were bootstrapped with the cluster, according to the log of group 0; undefined: it does not say so yet.
+ * Returns how many groups were bootstrapped with the cluster, according to the configuration of group 0. Returns
+ * undefined if group 0 does not record that yet.
  */
 export const bootstrappedCount = (ofGroup0: Configuration | undefined): number | undefined =>
   ofGroup0 === undefined || isInitial(ofGroup0) ? undefined : (ofGroup0.initialGroups ?? 1);
 
 /**
- * The number of initial groups. The options of the first start define it. Later options may name fewer, so the disk
- * counts, too. Bootstrapping takes the votes of all voters, so a group in which this disk has voted may be bootstrapped.
+ * Returns the number of initial groups, which the options of the first start define. Later options may name fewer
+ * groups, so the groups on disk count, too. That includes a group in which this disk has only voted: bootstrapping
+ * takes the votes of all voters, so that group may be bootstrapped.
  */
 export const initialCount = (groupCount: number, stored: ReadonlyMap<number, StoredReplica>): number => {
   const bootstrapped = [...stored].filter(([, replica]) => {
@@ -97,6 +110,6 @@ export const isSameIncarnation = (
 export const initialMembers = ({ nodes }: Pick<CheckedOptions, 'nodes'>): Member[] =>
   nodes.map((node) => ({ ...node, storageId: '' }));
 
-/** The last instance of which this disk has anything; 0: the log is empty. */
+/** Returns the last instance in the stored log, whether it is chosen or only accepted, or 0 if the log is empty. */
 export const endOf = ({ stored, tail }: StoredReplica): number =>
   Math.max(stored?.meta.chosenUpTo ?? 0, tail.at(-1)?.instanceId ?? 0);

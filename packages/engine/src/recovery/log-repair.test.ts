@@ -9,13 +9,13 @@ const BALLOT = 2 * 65_536 + 1;
 
 const speaker = (nodeId: number) => ({ nodeId, storageId: `${nodeId}`, boot: 1 });
 
-/** Instance 3 of 5 is damaged; peers 2 and 3 are up. */
+/** Sets up a log of 5 instances in which instance 3 is damaged. Peers 2 and 3 are up. */
 const setUp = (minChosen = 1, availableUpTo = 5) => {
   const clock = new VirtualClock();
   const sent: { to: number; message: RowMessage }[] = [];
   const told: unknown[][] = [];
   const damaged = new Set([3]);
-  /** Instances of which more than the value is damaged. */
+  /** The instances whose damage goes beyond the value, so that peers cannot repair them. */
   const lost = new Set<number>();
   const row = (instanceId: number): LogRecord => ({
     instanceId,
@@ -123,7 +123,7 @@ describe('a damaged value', () => {
     repairs.peerUp();
     repairs.peerUp();
     expect(sent.map(({ to }) => to)).toEqual([3]);
-    // The only peer so far has deleted it, which is no reason yet to fetch a checkpoint.
+    // The only peer so far has deleted the instance, which is not yet a reason to fetch a checkpoint.
     answer(3, 4, []);
     await clock.advance(5);
     expect(told).toEqual([]);
@@ -138,7 +138,7 @@ describe('a damaged value', () => {
     up.clear();
     await repairs.serve({ ...range, from: 3 });
     await clock.advance(600);
-    // A peer that is no member of the group.
+    // Simulate that a peer connects which is not a member of the group.
     repairs.peerUp();
     await clock.advance(399);
     expect(told).toEqual([]);
@@ -191,7 +191,7 @@ test('peers receive a value that is only accepted here if its ballot is at least
   expect(await ask(4, BALLOT)).toEqual([4]);
   expect(await ask(4, BALLOT - 65_536)).toEqual([4]);
   expect(await ask(4, BALLOT + 1)).toEqual([]);
-  // A request without a ballot proves nothing.
+  // A request without a ballot gets nothing, since it cannot show that the accepted value is the chosen one.
   expect(await ask(4, 0)).toEqual([]);
   expect(await ask(6, BALLOT)).toEqual([]);
   expect(await ask(1, BALLOT + 1)).toEqual([1, 2]);

@@ -29,11 +29,11 @@ import type { Telemetry } from '../api/telemetry.ts';
 const ANSWER_MS = 2_000;
 /** Pause after a round in which no peer could help, ms. */
 const PAUSE_MS = 1_000;
-/** How long a read waits for a damaged row, ms. Allows for two silent peers. */
+/** How long a read waits for the repair of a damaged row, ms. It is long enough for two peers that do not answer. */
 const WAIT_MS = 5_000;
-/** Rows in one request. Damage often hits several rows that share a page. */
+/** The most rows that one request asks for. Damage often hits several rows that share a page. */
 const ROWS_MAX = 32;
-/** Bytes of values in one answer, which has at least one value. */
+/** The most bytes of values in one answer. An answer may exceed this to carry a single larger value. */
 const ANSWER_BYTES = 256 * 1024;
 
 interface RepairedGroup {
@@ -73,12 +73,12 @@ interface Job extends Damaged {
   /** Peers that lack the value but have not deleted the instance. They may be repairing it themselves. */
   readonly lacking: Set<number>;
   asked: number;
-  /** At the start, no peer is up yet. So a round that fails before this time is not reported. */
+  /** A round of requests that fails before this time is not reported, because right after a start no peer is up yet. */
   graceEndsMs: number | undefined;
   /** Whether the job waits for its next round. */
   isPaused: boolean;
   timer: Timer | undefined;
-  /** The state that was reported last. */
+  /** The reason for the failure of the repair that was last reported, if any. */
   told: 'truncated' | 'unanswered' | undefined;
 }
 
@@ -91,7 +91,7 @@ export class LogRepair {
   #last = '';
   #stopped = false;
 
-  /** `delayed`: the repair may take long, so the start of this group should not be waited for. */
+  /** `delayed` is called when a repair may take long, so that the node's start does not wait for this group. */
   constructor(group: RepairedGroup, shared: RepairShared, delayed: () => void) {
     this.#group = group;
     this.#shared = shared;
@@ -120,8 +120,8 @@ export class LogRepair {
   }
 
   /**
-   * Returns what can be read at once, for peers; nothing if the first value is damaged. Starts the repair of damaged
-   * values.
+   * Reads the log for a peer, without waiting for a repair. Returns the values before the first damaged one, which may
+   * be none. Starts the repair of damaged values.
    */
   async serve(range: Range): Promise<readonly LogRecord[]> {
     return (await this.#attempt(range)).records;
@@ -156,12 +156,12 @@ export class LogRepair {
       `${message}; it may have been a vote, so this disk counts as lost: the next start rebuilds it from the others`,
       { facts, cause: error },
     );
-    // The promise is intact, so the group may still announce that it no longer leads.
+    // Stop the group, but let it announce that it no longer leads. That is safe, because its stored promise is intact.
     this.#group.stop(lost, true);
     return lost;
   }
 
-  /** The last instance that is damaged and gone from all live peers; 0: there is none. */
+  /** The last instance that is damaged here and that no live peer has any more, or 0 if there is none. */
   get lostUpTo(): number {
     return Math.max(0, ...[...this.#jobs.keys()].filter((instanceId) => this.isGone(instanceId)));
   }
@@ -183,7 +183,10 @@ export class LogRepair {
     else void this.#take(nodeId, message);
   }
 
-  /** Ends the pauses. This node may be elected as soon as its peers are up, and serves no reads until it has the values. */
+  /**
+   * Call when a peer connects. Paused repairs then ask again at once, because this node may be elected as soon as its
+   * peers are up, and serves no reads until it has the values.
+   */
   peerUp(): void {
     for (const job of this.#jobs.values()) if (job.isPaused) this.#askNext(job);
   }
@@ -257,7 +260,7 @@ export class LogRepair {
     const { self, liveness, clock } = this.#shared;
     job.timer?.cancel();
     job.isPaused = false;
-    // A checkpoint has replaced the instance.
+    // End the repair if a checkpoint has replaced the instance.
     if (this.#stopped || instanceId < view.minChosen) return this.#end(job, false);
     const peer = members.find(
       ({ nodeId }) => nodeId !== self.nodeId && liveness.isUp(nodeId) && !tried.has(nodeId),
@@ -344,7 +347,7 @@ export class LogRepair {
   }
 }
 
-/** The damaged row, if peers can repair it. Undefined: the error is another one. */
+/** Returns the damaged row that an error describes, if peers can repair it. Returns undefined for any other error. */
 export const repairableOf = (error: unknown): Damaged | undefined => {
   if (!(error instanceof GaiosError) || error.code !== 'STORAGE_DAMAGED') return undefined;
   const { repairable, ...row } = error.facts;

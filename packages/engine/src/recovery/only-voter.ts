@@ -1,6 +1,7 @@
 /**
- * A node that is the only voter in its option `nodes` bootstraps by itself whenever its folder is empty. Nothing can tell it
- * then that its cluster has grown, and runs without it. So such options are refused while the node still knows of its peers.
+ * Guards against an accidental second cluster. A node that is the only voter in its option `nodes` bootstraps a new
+ * cluster whenever its folder is empty. It then has no way to learn that its old cluster has grown and is still
+ * running. So such options are refused while the node still knows of its peers.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -16,8 +17,8 @@ export const bootstrapsAlone = ({ nodeId, nodes, bootstrap, discover }: Options)
   nodes.every((node) => (node.role === 'voter') === (node.nodeId === nodeId));
 
 /**
- * Refuses members of a group that outgrow the options. A learner in `nodes` does not, since an empty node asks it.
- * `then` ends the advice.
+ * Throws if this node would bootstrap alone, and the group has a member that the options do not name. A learner that is
+ * listed in `nodes` is fine, since an empty node asks it first. `then` is the end of the advice in the error message.
  * @throws GaiosError INVALID_OPTIONS
  */
 export const checkGrowth = (

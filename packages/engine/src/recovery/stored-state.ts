@@ -5,7 +5,10 @@ import type { Member, StoredReplica } from '@gaios/core';
 import { decodeConcluded } from '@gaios/core';
 import { INSTANCE_MAX } from '../api/limits.ts';
 
-/** Bytes of one page of the tail. What a replica accepts ahead limits the tail itself. */
+/**
+ * How many bytes of the log's tail are read at a time. The whole tail is bounded by how far a replica accepts values
+ * ahead of what is chosen.
+ */
 const PAGE_BYTES = 8 * 1024 * 1024;
 
 /** All groups that are on disk, by index. */

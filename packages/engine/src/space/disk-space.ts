@@ -1,6 +1,7 @@
 /**
- * Keeps the volumes of a node from filling up (docs/recovery.md, "A disk fills up"). All replicas fill at the same rate, so
- * all would stop together. A node first frees its log, then warns, and at last refuses new commands.
+ * Keeps the volumes of a node from filling up (docs/recovery.md, "A disk fills up"). All replicas fill at the same
+ * rate, so all would stop together. As space runs out, a node first deletes old log, then warns, and finally refuses
+ * new commands.
  */
 
 import { Alarm } from '@gaios/checkpoint';
@@ -18,16 +19,22 @@ import { checkpointSizes, makeRoom, type CheckpointSizes } from './making-room.t
 import { bytesToExecute, type CommandValue, type DryRunGroup } from './dry-run.ts';
 import { holds, Volumes, type Folder, type Volume } from './volumes.ts';
 
-/** A node measures again before writes at this rate could have used up its room, but within these times. */
+/**
+ * The assumed rate of writes. The node measures its free space again before writes at this rate could have used it up,
+ * but at an interval within `MEASURE_MS`.
+ */
 const WRITE_BYTES_PER_MS = 250_000;
 const MEASURE_MS = { min: 100, max: 5_000 };
 /** How often a node frees what it can, and tells its peers that it is full. */
 const ACT_MS = 1_000;
 /** A peer counts as full for this long after it has last said so. */
 const REPORT_MS = 5_000;
-/** How long the operator's exception lasts. */
+/** How long commands stay allowed on full disks after the operator has called `allow`. */
 const ALLOWED_MS = 3_600_000;
-/** The share of the free space that such a command may need. The rest is for the log, and for what other replicas do differently. */
+/**
+ * The share of the free space that a command may need if the operator has allowed it on full disks. The rest is for the
+ * log, and for replicas that need more space than this one.
+ */
 const COMMAND_SHARE = 1 / 2;
 
 interface GuardedGroup extends DryRunGroup {
@@ -44,18 +51,24 @@ interface Parts {
 type Rated = Volume & { readonly level: Level };
 
 export class DiskSpace {
-  /** That of the volume with the worst level. Undefined until it is measured, and if the storage cannot tell. */
+  /**
+   * The status of the volume with the worst level. Undefined until it is measured, or if the storage cannot report its
+   * usage.
+   */
   status: DiskStatus | undefined;
   readonly #parts: Parts;
   readonly #alarm: Alarm;
   readonly #meter = new Volumes();
-  /** As last measured. The first one holds the log. */
+  /** The volumes as they were last measured. The first one holds the log. */
   #volumes: readonly Rated[] = [];
   /** When each peer has last said that it is full, and how much room its machines had. */
   readonly #reports = new Map<number, { readonly atMs: number; readonly freeBytes: number | undefined }>();
-  /** The commands that the operator lets through. Without names, all commands of the machine. */
+  /**
+   * The commands that the operator allows despite full disks. If `names` is empty, all commands of the machine are
+   * allowed.
+   */
   #allowed: { smId: number; names: readonly string[]; untilMs: number } | undefined;
-  /** The free space on the volume of the checkpoints, as last rated. */
+  /** The free space on the checkpoints' volume at the last rating, as if no checkpoint were being written. */
   #withoutCheckpointBytes = Infinity;
   #actedMs = -Infinity;
   #isClosed = false;
@@ -66,11 +79,11 @@ export class DiskSpace {
     this.#alarm = new Alarm({ deadlines, nowMs: () => clock.monotonicMs() }, () => void this.measure());
   }
 
-  /** Measures now, and from then on by itself. Never rejects. */
+  /** Measures the free space now, and schedules the next measurement. Never rejects. */
   async measure(): Promise<void> {
     const { node, checkpoints } = this.#parts;
     if (node.storage.usage === undefined) return;
-    // A disk that fails is reported by the writes.
+    // Ignore an error here, since the writes to a failing disk report it.
     const usage = await node.storage.usage().catch(() => undefined);
     const sizes = checkpointSizes(checkpoints, node.longOperations.list());
     const folders = this.#folders(sizes);
@@ -85,7 +98,10 @@ export class DiskSpace {
     this.#alarm.in(Math.ceil(Math.max(MEASURE_MS.min, Math.min(leftMs, MEASURE_MS.max))));
   }
 
-  /** The gauge of the data folder comes with that of the log's size. */
+  /**
+   * The gauges for the free space of the checkpoints and machines, if the node uses several volumes. The gauge for the
+   * data folder is reported elsewhere, with the log's size.
+   */
   get gauges(): Reading[] {
     if (this.#volumes.length <= 1) return [];
     return (['checkpoints', 'machines'] as const)
@@ -98,13 +114,13 @@ export class DiskSpace {
     this.#alarm.cancel();
   }
 
-  /** A peer says that its disk is full, or no longer is. */
+  /** Records a peer's report that its disk is full, or no longer is. */
   heard(nodeId: number, isFull: boolean, freeBytes: number | undefined): void {
     if (isFull) this.#reports.set(nodeId, { atMs: this.#nowMs, freeBytes });
     else this.#reports.delete(nodeId);
   }
 
-  /** Lets these commands through for an hour, in place of those that were allowed before. */
+  /** Allows these commands for an hour, even if disks are full. They replace the commands that were allowed before. */
   allow(smId: number, names: readonly string[]): void {
     this.#allowed = { smId, names, untilMs: this.#nowMs + ALLOWED_MS };
   }
@@ -118,7 +134,10 @@ export class DiskSpace {
     return [...this.#reports.keys()].filter((nodeId) => this.isFull(nodeId)).toSorted((a, b) => a - b);
   }
 
-  /** The error for a user's command, if the group would need a full disk to store it. */
+  /**
+   * Returns the error with which to refuse a user's command, if the group has no quorum without a node whose disk is
+   * full. Otherwise returns undefined.
+   */
   refusal(group: GuardedGroup, smId: number, value: CommandValue, name = ''): GaiosError | undefined {
     const isAnyFull = this.#reports.size > 0 || this.status?.level === 'full';
     return isAnyFull ? this.#refusalWhileFull(group, smId, value, name) : undefined;
@@ -162,7 +181,7 @@ export class DiskSpace {
     );
   }
 
-  /** A message for people, if they have to act. */
+  /** The warning for the operator if a volume is low on space or full, and otherwise nothing. */
   get lines(): string[] {
     const volume = this.#worst;
     if (volume?.level !== 'low' && volume?.level !== 'full') return [];
@@ -189,7 +208,10 @@ export class DiskSpace {
     return known.toSorted((a, b) => LEVELS.indexOf(b.level) - LEVELS.indexOf(a.level))[0];
   }
 
-  /** The least free space of the volumes that hold this, or else that of the log's volume. */
+  /**
+   * Returns the least free space among the volumes that hold this kind of data. If there are none, returns the free
+   * space of the log's volume.
+   */
   #freeBytesFor(what: Folder['holds']): number {
     const volumes = this.#volumes.filter((volume) => holds(volume, what));
     if (volumes.length === 0) return this.#volumes[0]?.freeBytes ?? Infinity;
@@ -220,7 +242,8 @@ export class DiskSpace {
     const reserveBytes = this.#parts.node.options.tuning.diskReserveBytes;
     let { freeBytes } = volume;
     if (holds(volume, 'checkpoints')) {
-      // A checkpoint that is under way is using the room that was kept for it. But a clone takes no room, and so must not add any.
+      // Count the bytes of a checkpoint under way as free, since it is using the room that was kept for it. But never
+      // go above the last rating that way, because a cloned file counts as written and takes no room.
       const withoutCheckpoint = Math.min(freeBytes + writtenBytes, this.#withoutCheckpointBytes);
       if (freeBytes >= reserveBytes) freeBytes = Math.max(freeBytes, withoutCheckpoint);
       this.#withoutCheckpointBytes = freeBytes;
@@ -259,7 +282,7 @@ export class DiskSpace {
     if (!isFull && before !== 'full') return;
     for (const { groupIdx, machines } of groups.all)
       for (const machine of machines.users()) stateFilesOf(machine, groupIdx)?.setFull?.(isFull);
-    // On the wire, 0 stands for no answer.
+    // Report at least 1 byte, because 0 in the message means that the free space is unknown.
     const freeBytes = Math.max(
       1,
       Math.min(Math.floor(this.#freeBytesFor('machines')), Number.MAX_SAFE_INTEGER),

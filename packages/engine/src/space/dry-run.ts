@@ -1,13 +1,17 @@
 /**
- * Tries a command that the operator lets through on full disks. Once it is in the log, every replica must execute it, so
- * a command that does not fit would stall them all.
+ * Measures how much space a command needs, by a trial run. It is used for commands that the operator allows on full
+ * disks. Once a command is in the log, every replica must execute it, so a command that does not fit would stall them
+ * all.
  */
 
 import type { SMFac } from '@gaios/sm-base';
 import { stateFilesOf } from '@gaios/sm-base/internal';
 import type { Executor } from '../execution/executor.ts';
 
-/** A function spares the encoding while no disk is full. */
+/**
+ * A command's bytes, or a function that encodes them. The function is called only if a disk is full, which saves the
+ * encoding otherwise.
+ */
 export type CommandValue = Uint8Array | (() => Uint8Array);
 
 export interface DryRunGroup {
@@ -16,7 +20,10 @@ export interface DryRunGroup {
   readonly executor: Pick<Executor, 'idle' | 'isRestoring' | 'nextOperation' | 'nowMs' | 'declarationOf'>;
 }
 
-/** The room that the machine needs for the command: 0 if it does not tell, and undefined if it cannot tell now. */
+/**
+ * Returns the disk space that the machine needs to execute the command. Returns 0 if the machine cannot measure that at
+ * all, and undefined if it cannot right now.
+ */
 export const bytesToExecute = (
   { groupIdx, machines, executor }: DryRunGroup,
   smId: number,

@@ -1,4 +1,7 @@
-/** What the groups do while the room on the disk is short. Their log is cut by `GroupCleaning`, which reads the same level. */
+/**
+ * Frees disk space while it is short, by making new checkpoints and deleting old ones. `GroupCleaning` deletes the log,
+ * and reads the same level of shortage.
+ */
 
 import { internalsOf } from '@gaios/checkpoint/internal';
 import type { Progress } from '../api/progress.ts';
@@ -10,19 +13,21 @@ import { isSuspect } from '../execution/condition.ts';
 /** On a full disk, a large group makes a checkpoint at most this often, in case its data was deleted. */
 const LARGE_EVERY_MS = 60_000;
 /**
- * How much room a byte of log may come to need. A state can grow by twice its log, as with indexes or stored events, and the
- * checkpoint after the next has to fit, too.
+ * How many bytes of disk space each byte of log may come to need. A state can grow by twice the size of its log, as
+ * with indexes or stored events, and the checkpoint after the next has to fit, too.
  */
 const GROWTH = 3;
-/** Once the room is low, checkpoints come this much sooner, so that the growth is known. */
+/**
+ * Once space is low, checkpoints are made this many times sooner, so that the node knows how much the state has grown.
+ */
 const SOONER = 4;
 
 export interface CheckpointSizes {
-  /** The newest checkpoints of all groups. */
+  /** The total size of the newest checkpoints of all groups. */
   readonly stateBytes: number;
   /** The most room that the next checkpoint of a group may need: the size of its last one, and its growth. */
   readonly nextBytes: number;
-  /** The room that the checkpoints under way take for a moment. */
+  /** The space that is temporarily taken by checkpoints that are being written, received or installed. */
   readonly writtenBytes: number;
 }
 
@@ -40,7 +45,8 @@ export const checkpointSizes = (
     const { creation, transfer } = each;
     const bytes = sizeOf(manager, each);
     stateBytes += bytes;
-    // The machines make a copy of what was received, before their old files go.
+    // Count a checkpoint that is being installed twice, since the machines copy the received files before they delete
+    // their old ones.
     if (transfer.state === 'installing') writtenBytes += 2 * bytes;
     const grown = bytes + GROWTH * (creation.uncovered?.bytes ?? 0);
     if (grown > nextBytes && creation.without.length === 0) nextBytes = grown;
@@ -49,8 +55,9 @@ export const checkpointSizes = (
 };
 
 /**
- * Has the groups make the checkpoints that free more than they take. On a full disk any checkpoint may help, since a few
- * entries can keep a whole segment. `disk` holds the log. A gain below a group's equal share of `smallBytes` is not worth a checkpoint.
+ * Has each group make a checkpoint if the log that it replaces is larger than the checkpoint itself. On a full disk any
+ * checkpoint may help, since a few entries can keep a whole log segment from being deleted. `disk` is the volume that
+ * holds the log. A gain below a group's equal share of `smallBytes` is not worth a checkpoint.
  */
 export const makeRoom = (
   manager: CheckpointManager,
@@ -77,7 +84,10 @@ export const makeRoom = (
   }
 };
 
-/** The older checkpoints are a reserve against damage. Their room lets the next one be made. */
+/**
+ * Deletes all of a group's checkpoints but the newest, if that is safe. The older ones are only a fallback in case of
+ * damage, and their space is needed for the next checkpoint.
+ */
 const keepOneCheckpoint = (
   { store }: CheckpointManager,
   { group, checks, transfer }: GroupCheckpoints,
@@ -89,6 +99,6 @@ const keepOneCheckpoint = (
   if (!checks.mayPassOn(newest)) return checks.begin(newest);
   const { taken } = internalsOf(store).holds(groupIdx);
   if (taken.some(({ checkpoint = newest.id }) => checkpoint !== newest.id)) return;
-  // The store repeats a removal that has failed.
+  // Ignore a failure, since the store retries a failed removal.
   store.removeBefore(newest).catch(() => {});
 };

@@ -6,12 +6,12 @@ import { roomOf, type Room } from '@gaios/sm-base/internal';
 export interface Folder {
   readonly holds: 'log' | 'checkpoints' | 'machines';
   readonly path: string;
-  /** The size of the state in it, as the newest checkpoints tell. */
+  /** The size of the state in this folder, estimated from the newest checkpoints. */
   readonly stateBytes: number;
 }
 
 export interface Volume extends Room {
-  /** At least one. */
+  /** The node's folders on this volume. There is at least one. */
   readonly folders: readonly Folder[];
 }
 
@@ -23,14 +23,20 @@ const UNKNOWN: Room = { totalBytes: Infinity, freeBytes: Infinity, freeInodes: I
 export class Volumes {
   /** The device of each folder. A node with many groups may have thousands of folders, so each is looked up once. */
   #devices = new Map<string, number>();
-  /** The devices that have reported a free inode. Some file systems always report none. */
+  /**
+   * The devices whose count of free inodes is trusted, because it was above 0 at some time. Some file systems always
+   * report 0.
+   */
   readonly #countInodes = new Set<number>();
 
-  /** The first volume is that of the first folder. It also gets the folders that do not exist yet. Never rejects. */
+  /**
+   * Groups the folders by volume, and measures each volume. The first volume is the first folder's, and is also assumed
+   * for folders that do not exist yet. Never rejects.
+   */
   async measure(folders: readonly Folder[]): Promise<Volume[]> {
     const devices = new Map<string, number>();
     const byDevice = new Map<number, Folder[]>();
-    // One after the other, since the application uses the same pool of threads.
+    // Look up one folder at a time, since the application shares libuv's thread pool.
     for (const folder of folders) {
       const { path } = folder;
       const known = this.#devices.get(path) ?? (await stat(path).catch(() => undefined))?.dev;

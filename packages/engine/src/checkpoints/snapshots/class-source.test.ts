@@ -2,7 +2,9 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import { constructsHarmlessly } from './class-source.ts';
 
-/** The compiler of the tests would rewrite a class in this file. */
+/**
+ * Compiles a class from text, because the test runner's compiler would rewrite a class that is written in this file.
+ */
 const compiled = (source: string): unknown => runInNewContext(`(${source})`);
 
 test.each([

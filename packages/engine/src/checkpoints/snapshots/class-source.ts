@@ -1,20 +1,23 @@
 /**
- * Reads from the source text of a class whether Gaios can use a second object of it unnoticed (new-objects.ts). The patterns
- * accept only code that is evidently harmless. For any other class, the only consequence is that no new object tests its snapshot.
+ * Inspects the source text of a class, to decide whether Gaios can create a second object of it without side effects
+ * (new-objects.ts). The patterns accept only code that is evidently harmless. If they reject a class, the only
+ * consequence is that its snapshot is not tested with a new object.
  */
 
 const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^\\'\n])*'|"(?:\\.|[^\\"\n])*"|`(?:\\.|[^\\`$])*`/g;
-/** What precedes the body of a method: its name and its parameters. */
+/** Matches the text before the body of a method, and captures the method's name and parameters. */
 const METHOD_HEAD = /([#\w$]+|\[[^\]]*\])\s*\(((?:[^()]|\([^()]*\))*)\)\s*$/;
-/** The same for an arrow function in a field. */
+/** Matches the text before the body of an arrow function in a field, and captures its name and parameters. */
 const ARROW_HEAD = /([#\w$]+)\s*=\s*(?:async\s*)?\(?([^()=]*)\)?\s*=>\s*$/;
-/** A `#private` member, also one that a compiler has turned into a `WeakMap` or `WeakSet` for an older target. */
+/**
+ * Matches a `#private` member, also one that a compiler has turned into a `WeakMap` or `WeakSet` for an older target.
+ */
 const PRIVATE =
   /#[\w$]|\.(?:set|add)\(this\s*[,)]|(?:privateAdd|_classPrivate\w+|_class_private_\w+)\W*\(this\b/;
-/** The calls that a constructor may make. */
+/** Matches the calls that a constructor may make without counting as a side effect. */
 const HARMLESS_CALL =
   /\b(?:super|new\s+(?:Map|Set|Array|\w+\d+Array)|Object\.create|Buffer\.alloc)\s*\(|\bnew\s+[\w$]+\s*\(\s*\)/g;
-/** Any other call, `this` as a value, and a write to anything but a field. */
+/** Matches a possible side effect: any other call, a use of `this` as a value, or a write to anything but a field. */
 const EFFECT =
   /[\w$\])]\s*(?:\?\.)?\(|`|\bthis\b(?!\.)|\+\+|--|[^\s=!<>]\s*[-+|&?]=|(?<!\bthis)\.[\w$]+\s*=(?!=)|\]\s*=(?!=)/;
 /** The members that a test of a snapshot never calls. */
@@ -26,11 +29,14 @@ export interface Method {
   readonly body: string;
 }
 
-/** The source without comments, and with all strings empty. */
+/** Returns the source text of a class or function, without comments, and with all string literals emptied. */
 export const codeOf = (code: unknown): string =>
   Function.prototype.toString.call(code).replace(COMMENT_OR_STRING, (text) => (text[0] === '/' ? ' ' : "''"));
 
-/** Splits a class into its methods and the rest, which are its fields. Undefined: its braces do not match. */
+/**
+ * Splits the source of a class into its methods and the remaining text, which declares its fields. Returns undefined if
+ * the braces do not match.
+ */
 export const membersOf = (
   code: string,
 ): { readonly fields: string; readonly methods: Method[] } | undefined => {
@@ -50,7 +56,8 @@ export const membersOf = (
     const named = head ?? ARROW_HEAD.exec(before);
     if (named !== null)
       methods.push({ name: named[1]!, parameters: named[2]!, body: code.slice(opened + 1, index) });
-    // The body of an arrow function does not run while the object is made.
+    // Leave the bodies of methods and arrow functions out of `fields`, since they do not run while the object is
+    // constructed.
     if (head !== null || /=>\s*$/.test(before)) fields += `${before.slice(0, head?.index)};`;
     else fields += code.slice(from, index + 1);
     from = index + 1;
@@ -62,16 +69,20 @@ export const wordsIn = (code: string): string[] => code.match(/[#\w$]+/g) ?? [];
 
 const hasEffect = (code: string): boolean => EFFECT.test(code.replace(HARMLESS_CALL, ';'));
 
-/** Whether the fields of an object are all that this class gives it. A built-in class and `#private` members add more. */
+/**
+ * Whether all state that this class gives an object is in public fields. That is not so for a built-in class, or a
+ * class with `#private` members.
+ */
 export const hasOnlyPublicState = (Class: unknown): boolean => {
   const code = codeOf(Class);
   return /^class\b/.test(code) && !PRIVATE.test(code);
 };
 
 /**
- * Whether `new` does nothing in this class but give fields their values, and no `#private` field that depends on an argument
- * is used by the methods for snapshots. Gaios does not know the arguments, and passes stubs. So an argument may be used as an
- * object, as a logger is, since a stub notices that.
+ * Whether Gaios can safely call this class's constructor. The constructor must do nothing but assign fields. Gaios does
+ * not know the real arguments and passes stubs, so the snapshot methods must not use a `#private` field that depends on
+ * an argument. They may use the members of an argument that is stored unchanged, such as a logger, since the stub
+ * notices that.
  */
 export const constructsHarmlessly = (Class: unknown): boolean => {
   const code = codeOf(Class);

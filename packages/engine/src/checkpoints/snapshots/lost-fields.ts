@@ -1,15 +1,19 @@
 /**
- * Finds out from its public fields whether a class without a `stateHash` has lost data in a snapshot. A cache, a counter or a
- * list of listeners differs after a load, too. So a field counts only if the class is seen to treat it as state.
+ * Compares public fields to find out whether a class without a `stateHash` has lost data in a snapshot. A cache, a
+ * counter or a list of listeners also differs after a correct load. So a field counts only if there is evidence that
+ * the class treats it as state.
  */
 
 import { types } from 'node:util';
 
-/** Objects with more keys than this are taken for collections, and are only counted. */
+/** An object with more keys than this is treated as a collection, of which only the size is recorded. */
 const KEYS_MAX = 32;
 const DEPTH_MAX = 3;
 
-/** A value within the fields: a collection by its size, or a primitive. */
+/**
+ * Describes one value in an object's fields, which `path` leads to. A collection has a `size`, and a primitive has a
+ * `value`.
+ */
 export interface Measure {
   readonly path: readonly string[];
   readonly size?: number;
@@ -20,7 +24,7 @@ export interface Measure {
 const isObject = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !types.isProxy(value);
 
-/** Runs no getter. */
+/** Reads an own property without running a getter. */
 const fieldOf = (owner: unknown, key: string): unknown =>
   isObject(owner) ? Reflect.getOwnPropertyDescriptor(owner, key)?.value : undefined;
 
@@ -37,13 +41,16 @@ const measuresOf = (value: unknown, path: readonly string[]): Measure[] => {
   return size > KEYS_MAX || path.length === DEPTH_MAX ? [own] : [own, ...measureFields(value, path)];
 };
 
-/** An outline of the fields that is small, whatever their size. */
+/** Returns a summary of an object's fields, which stays small however much data they hold. */
 export const measureFields = (owner: object, path: readonly string[] = []): Measure[] =>
   Object.keys(owner).flatMap((key) => measuresOf(fieldOf(owner, key), [...path, key]));
 
 const valueAt = (machine: object, { path }: Measure): unknown => path.reduce<unknown>(fieldOf, machine);
 
-/** The measures of the running object of which a new one has less: fewer entries, or the value from before the load. */
+/**
+ * Returns the measures of the running object that the `loaded` object falls short of. A collection falls short if it
+ * has fewer entries, and a primitive if it still has its initial value and the running object's differs.
+ */
 export const lacking = (
   running: readonly Measure[],
   initial: readonly Measure[],
@@ -58,13 +65,14 @@ export const lacking = (
     );
   });
 
-/** Whether a load has brought back nothing at all of a whole field. Call it with one of the measures that it is `lacking`. */
+/** Whether the load has left a whole top-level field empty. `measure` must be one of those that `lacking` returns. */
 export const isUnloaded = (loaded: object, measure: Measure): boolean =>
   measure.path.length === 1 && sizeOf(valueAt(loaded, measure)) === 0;
 
 /**
- * Gives a property to each `Map` or `Set` that a load has left empty, and returns their measures. `JSON.stringify` writes such a
- * property, but no entries. Any correct way to save a collection does the opposite.
+ * Adds a property `mark` to each `Map` or `Set` that the load has left empty, and returns their measures. This detects
+ * the use of `JSON.stringify`, which writes such a property but no entries. Any correct way to save a collection does
+ * the opposite.
  */
 export const markEmptied = (loaded: object, measures: readonly Measure[]): Measure[] =>
   measures.filter((measure) => {
@@ -73,5 +81,8 @@ export const markEmptied = (loaded: object, measures: readonly Measure[]): Measu
     return Reflect.defineProperty(value, 'mark', { value: {}, enumerable: true, configurable: true });
   });
 
-/** Whether a load has taken over such a mark. So it expects the entries in the snapshot, and the collection is no cache. */
+/**
+ * Whether a second load has restored the mark of `markEmptied`. If so, the class expects to find this collection in its
+ * snapshot, so it is state and not a cache.
+ */
 export const hasMark = (loaded: object, measure: Measure): boolean => sizeOf(valueAt(loaded, measure)) > 0;

@@ -1,23 +1,34 @@
-/** Reads from the source text of classes what a method does, together with the methods that it calls. */
+/** Inspects the source text of classes, to find out what a method does, including the methods that it calls. */
 
 import { codeOf, membersOf, wordsIn, type Method } from './class-source.ts';
 
-/** The methods of a logger. Nothing depends on a call of one. */
+/** Matches the method names of a logger. Calls of these methods are treated as having no effect. */
 export const LOGS = /^(?:trace|debug|info|log|warn|error)$/;
-/** Functions whose result may be dropped although they change nothing but their arguments, such as those that consume a stream. A bundler may number their names. */
+/**
+ * Matches the keywords and functions whose calls are harmless even if their result is unused. They change nothing but
+ * their arguments, like the functions that consume a stream. A bundler may append digits to their names.
+ */
 const HARMLESS_FUNCTION =
   /^(?:super|if|for|while|switch|catch|return|yield|await|async|console|Object|Promise|(?:pipeline|finished|json|text|buffer|arrayBuffer)\d*|once|sleep|(?:assert|check|validate)\w*)$/;
 const DECLARATION =
   /\b(?:const|let|var|function)\b\s*(?:[[{][^;]*?[\]}]\s*(?:=|of)|[\w$]+)|,\s*[\w$]+\s*=(?!=)|\([^()]*\)\s*=>|[\w$]+\s*=>/g;
-/** An assignment, or a call that changes a collection. It captures the variable with which the target begins. */
+/**
+ * Matches an assignment, or a call that changes a collection. It captures the variable with which the target begins.
+ */
 const WRITE =
   /(?<![.#\w$])([a-z_$][\w$]*)(?:\.[\w$]+|\[[^\]]*\])*(?:\s*=(?![=>])|\.(?:set|add|clear|delete|splice|emit)\()|Object\.assign\(([\w$]+)[.,]/gi;
-/** A call whose result is dropped, so that it is made for its effect. It captures the variable, and the method if there is one. */
+/**
+ * Matches a call whose result is unused, which must therefore be made for its side effect. It captures the variable,
+ * and the method if there is one.
+ */
 const DROPPED_CALL =
   /(?:^|[;{})]|[\w$\]'][ \t]*\n|\belse\b|\bvoid\b|=>(?<=forEach\([^;=]*=>))\s*(?:await\s+)?([a-z_$][\w$]*)(?:\??\.([\w$]+))*\s*(?:\?\.)?\((?![^()]*\)\s*\{)/gi;
-/** A timer that outlives the call. */
+/** Matches the start of a timer that outlives the call. */
 const TIMER = /(?<![.#\w$])(?:setInterval\(|setTimeout\(\s*(?:\(|async\b|function\b|this\.))/;
-/** A `#private` field that begins as a variable. Unless that is a parameter, all objects of the class share its value. */
+/**
+ * Matches a `#private` field that is initialized from a variable. Unless that variable is a parameter of the
+ * constructor, all objects of the class share its value.
+ */
 const ALIAS = /(#[\w$]+)\s*=\s*(?!null|undefined|this\b)([a-z_$][\w$]*)[\w$.]*\s*(?:[;\n]|$)/gi;
 
 const methodsOf = (Class: unknown): Method[] => {
@@ -27,7 +38,8 @@ const methodsOf = (Class: unknown): Method[] => {
     wordsIn(parameters).includes(variable!) ? [] : [field],
   );
   const hidden = (members?.methods ?? []).filter(({ name }) => name !== 'constructor');
-  // A method may have been put on the prototype later, and the text of a class cannot always be split.
+  // Also read the methods on the prototype. One may have been added later, and `membersOf` cannot split the text of
+  // every class.
   const fields = Object.getOwnPropertyDescriptors((Class as { prototype?: object }).prototype ?? {});
   const added = Object.entries(fields).flatMap(([name, { value }]): Method[] => {
     if (typeof value !== 'function' || name === 'constructor') return [];
@@ -41,7 +53,10 @@ const methodsOf = (Class: unknown): Method[] => {
   }));
 };
 
-/** The methods with these names, and all that they may call. A call counts for the method of that name in every class. */
+/**
+ * Returns the methods named in `roots`, and all methods that they may call. A call is assumed to reach the method of
+ * that name in each of the classes.
+ */
 const reachedFrom = (classes: readonly unknown[], roots: readonly string[]): Method[] => {
   const all = classes.flatMap(methodsOf);
   const names = new Set(roots);
@@ -52,7 +67,10 @@ const reachedFrom = (classes: readonly unknown[], roots: readonly string[]): Met
   return all.filter(({ name }) => names.has(name));
 };
 
-/** Whether a load evidently changes something that is not its object's, such as an index in its module. */
+/**
+ * Whether `loadSnapshot` evidently changes something outside its own object, such as an index in a variable of its
+ * module.
+ */
 export const loadsOutside = (classes: readonly unknown[]): boolean =>
   reachedFrom(classes, ['loadSnapshot']).some(({ parameters, body }) => {
     const declared = [parameters, ...(body.match(DECLARATION) ?? [])].flatMap(wordsIn);
@@ -67,7 +85,10 @@ export const loadsOutside = (classes: readonly unknown[]): boolean =>
     );
   });
 
-/** Whether `beginSnapshot` names this field, and operations or queries use its value. A counter that they only set is no state. */
+/**
+ * Whether a field is evidently state: `beginSnapshot` reads it, and so do operations or queries. A counter that they
+ * only set or increment is not state.
+ */
 export const isSavedState = (classes: readonly unknown[], field: string): boolean => {
   const reads = (roots: readonly string[]): boolean =>
     reachedFrom(classes, roots).some(({ body }) => {

@@ -1,9 +1,11 @@
 /**
- * Makes objects that are like a `SnapshotStateMachine` before its first operation or load, for the test of its snapshot.
+ * Creates fresh objects of a `SnapshotStateMachine`'s class, into which a snapshot is loaded to test it. Each is like
+ * the running object before its first operation or load.
  *
- * The option `stateMachines` cannot make them: it may return the running object, or remember the last one that it has made,
- * as the tutorial's does. A constructor may do that, too. So a new object gets a copy of the fields that the running object
- * had at its start. Its constructor runs only if that is evidently harmless, and is the only way to get `#private` members.
+ * The option `stateMachines` cannot be used to create them. That function may return the running object, or remember
+ * the last object that it has made, as the tutorial's does. A constructor may do that, too. So a new object gets a copy
+ * of the fields that the running object had at its start. The constructor is run only if it is evidently harmless, and
+ * only then can the object have `#private` members.
  */
 
 import { types } from 'node:util';
@@ -13,10 +15,13 @@ import { loadsOutside, LOGS } from './method-source.ts';
 
 /** Initial fields with more values than this are not copied, since that would hold up the start. */
 const VALUES_MAX = 200_000;
-/** So many bytes count as one value. */
+/** For `VALUES_MAX`, this many bytes of a typed array count as one value. */
 const VALUE_BYTES = 64;
 
-/** A stub throws after so many uses by one object. A loop that waits for it, as in `while (heap.size)`, would never end. */
+/**
+ * The stub throws after this many uses by one object. Otherwise a loop that waits for it, such as `while (heap.size)`,
+ * would never end.
+ */
 const STUB_USES_MAX = 1_000_000;
 
 type Class = new (...given: unknown[]) => SnapshotStateMachine;
@@ -27,11 +32,11 @@ const isObject = (value: unknown): value is object =>
 const ignore = (): void => {};
 const isLog = (key: PropertyKey): boolean => typeof key === 'string' && LOGS.test(key);
 
-/** Runs no getter, and takes null for undefined. */
+/** Reads an own property without running a getter. A value of null is returned as undefined. */
 const fieldOf = (owner: unknown, key: PropertyKey): unknown =>
   isObject(owner) ? (Reflect.getOwnPropertyDescriptor(owner, key)?.value ?? undefined) : undefined;
 
-/** The prototypes of an object, without that of all objects. */
+/** Returns the prototype chain of an object, without `Object.prototype`. */
 const prototypesOf = (value: object): object[] => {
   const prototype = Object.getPrototypeOf(value) as object | null;
   return prototype === null || Object.getPrototypeOf(prototype) === null
@@ -45,9 +50,12 @@ const isAlike = (a: unknown, b: unknown): boolean =>
     ? typeof b === 'function' && String(a) === String(b)
     : isObject(a) && isObject(b) && prototypesOf(a).length > 0 && a.constructor === b.constructor;
 
-/** Copies data at every depth. Whatever else it meets, such as a listener or a connection, becomes the stub. */
+/**
+ * Makes deep copies of data. Anything that is not plain data, such as a listener or a connection, is replaced by the
+ * stub.
+ */
 class Copier {
-  /** How often the stub was put in. */
+  /** How many values were replaced by the stub. */
   stubs = 0;
   /** The classes of the instances that were copied. */
   readonly classes = new Set<unknown>();
@@ -94,7 +102,8 @@ class Copier {
       const logs = isLog(key) && typeof fieldOf(value, key) === 'function';
       Reflect.defineProperty(copy, key, logs ? { value: ignore, enumerable: true } : this.field(value, key));
     }
-    // An instance with a callback or a handle in it may act on the world, as a timer or a client does.
+    // Replace a class instance by the stub if it contains a callback or a handle. Its copy could have side effects, as
+    // a timer or a client does.
     if (classes.length > 0 && this.stubs > stubs) return this.#stub;
     const isConstant =
       Object.isFrozen(value) &&
@@ -106,7 +115,10 @@ class Copier {
     return isConstant ? value : copy;
   }
 
-  /** The copy of one property. A getter may be bound to the running object. */
+  /**
+   * Returns the descriptor for a copy of one property. A getter or setter is replaced by the stub, since it may be
+   * bound to the running object.
+   */
   field(owner: object, key: PropertyKey): PropertyDescriptor {
     const { get, set, ...field } = Reflect.getOwnPropertyDescriptor(owner, key)!;
     return { ...field, value: this.copy(get ?? set ?? field.value) };
@@ -114,17 +126,20 @@ class Copier {
 }
 
 export class NewObjects {
-  /** Why no new object can be made, as the end of a sentence. */
+  /** Why no new object can be made, as text that can follow "because". Undefined if one can be made. */
   readonly obstacle: string | undefined;
-  /** Whether a new object has used a stub. What it has done then proves nothing about its class. */
+  /** Whether a new object has used the stub. If so, a failed test proves nothing about the class. */
   hasUsedStub = false;
   /** The machine's class and its base classes, without those of Gaios. */
   readonly classes: readonly unknown[];
   readonly #machine: SnapshotStateMachine;
   readonly #fields = {};
-  /** The initial values of the fields in which the copy has a stub. */
+  /** The original values of the fields that could not be copied, and so hold the stub in `#fields`. */
   readonly #uncopied = new Map<PropertyKey, unknown>();
-  /** The constructor that is run: that of the class, or only that of `SnapshotStateMachine`. */
+  /**
+   * The constructor that `make` runs. It is the class's own if that is harmless, and otherwise only the constructor of
+   * `SnapshotStateMachine`.
+   */
   readonly #runs: Class | undefined;
   readonly #stub: object;
   #stubUses = 0;
@@ -144,7 +159,8 @@ export class NewObjects {
     };
     this.#stub = new Proxy(() => {}, {
       get: (_, key) => memberOf(key),
-      // Work that a load does not await would throw on undefined, and nobody could catch that.
+      // A call of the stub returns the stub. If it returned undefined, background work that a load does not await could
+      // throw, and nobody could catch that error.
       apply: use,
       set: () => Boolean(use()),
       has: () => !use(),
@@ -182,7 +198,7 @@ export class NewObjects {
     });
   }
 
-  /** @throws what the constructor throws */
+  /** Creates a new object with copies of the initial fields. @throws what the constructor throws */
   make(): SnapshotStateMachine {
     const { hasUsedStub } = this;
     this.#stubUses = 0;
@@ -192,7 +208,8 @@ export class NewObjects {
     const copier = new Copier(this.#stub);
     for (const key of Reflect.ownKeys(this.#fields)) {
       const value: unknown = Reflect.getOwnPropertyDescriptor(made, key)?.value;
-      // The constructor has made its own, such as an emitter or an arrow function.
+      // Keep a value that could not be copied if the constructor has made an equivalent one, such as an emitter or an
+      // arrow function.
       const first = this.#uncopied.get(key);
       if (!types.isProxy(value) && value !== first && isAlike(first, value)) continue;
       Reflect.defineProperty(made, key, copier.field(this.#fields, key));
@@ -201,7 +218,9 @@ export class NewObjects {
     return made;
   }
 
-  /** Returns an obstacle, if there is one. */
+  /**
+   * Copies the running object's initial fields. Returns the reason why no new object can be tested, if there is one.
+   */
   #keepFields(): string | undefined {
     const copier = new Copier(this.#stub);
     try {

@@ -1,6 +1,7 @@
 /**
- * Tests the snapshots of a class that can have no new object. The running object loads a snapshot of its present state, and
- * must have the same `stateHash` afterwards. If it has not, nothing uses it until a rebuild has brought that hash back.
+ * Tests the snapshots of a class of which no new object can be made. The running object itself loads a snapshot of its
+ * present state, and must have the same `stateHash` afterwards. If the hash differs, the machine is not used until a
+ * rebuild has restored the original hash.
  */
 
 import { GaiosError, type Slices, type SnapshotStateMachine, type StateContext } from '@gaios/sm-base';
@@ -25,12 +26,15 @@ const GROWTH_MAX = 2;
 interface Before {
   readonly hash: string;
   readonly snapshot: SnapshotInMemory;
-  /** What `getCheckpointInstanceId` returns, which the test leaves as it is. */
+  /** The machine's `getCheckpointInstanceId` before the test. The test must leave this value unchanged. */
   readonly instanceId: number;
 }
 
 export class RunningObjectTest {
-  /** The verdict, once a load has changed the hash. Another test would only cost another rebuild. */
+  /**
+   * The failed verdict, once a load has changed the hash. It is reused, since another test would only cost another
+   * rebuild.
+   */
   #proof: SnapshotVerdict | undefined;
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
@@ -43,8 +47,9 @@ export class RunningObjectTest {
   }
 
   /**
-   * Call when no snapshot is being read. `size` is that of the last one. Resolves with undefined if the machine gives no hash or
-   * no snapshot in time. A rejection says nothing about the class. A load that has begun goes on, whatever `signal` says.
+   * Runs the test. Call when no snapshot is being read. `size` is the size of the last snapshot. Resolves with
+   * undefined if the machine gives no hash or no snapshot in time. A rejection does not mean that the class is faulty.
+   * `signal` cannot stop a load that has begun.
    */
   async run(size: number, signal: AbortSignal): Promise<SnapshotVerdict | undefined> {
     if (this.#proof !== undefined) return this.#proof;
@@ -52,10 +57,11 @@ export class RunningObjectTest {
     const { executor } = this.#group;
     const work = executor.beginWork();
     const hold = (): void => void work.slices().hold();
-    // The executor reports an operation or a load that does not end.
+    // Wait without a real time limit, since the executor already reports an operation or a load that does not end.
     const limits = { timeoutMs: silenceMs, moreMs: () => silenceMs, signal, facts: {} };
     try {
-      // The checkpoint itself may keep the group between two instances, and then no barrier is taken.
+      // Block the group at once if it is between two instances. The checkpoint itself may be keeping it there, and
+      // `executor.between` would then not run its callback.
       if (executor.isBetween) hold();
       else await limited(clock, executor.between(hold), limits);
       await waitUntil(clock, () => signal.aborted || !executor.isAnswering, silenceMs);
@@ -75,7 +81,10 @@ export class RunningObjectTest {
     }
   }
 
-  /** Rejects only if the group has stopped or the machine's thread has ended. Neither leaves a state that could be used. */
+  /**
+   * Loads the snapshot and compares the hashes. Rejects only if the group has stopped or the machine's thread has
+   * ended. In both cases, no state is left that could be used by mistake.
+   */
   async #test(size: number): Promise<{ verdict: SnapshotVerdict; spoiled?: Spoiled } | undefined> {
     const before = await this.#before(size).catch((error: unknown) => this.#rethrowLoss(error));
     if (before === undefined) return undefined;
@@ -134,12 +143,15 @@ export class RunningObjectTest {
     return this.#isAlike(before);
   }
 
-  /** A rebuild begins with a load, too. So only the hash can tell whether it has brought the state back. */
+  /**
+   * Describes how to repair the machine after a failed test. A rebuild also begins by loading a snapshot, so only the
+   * hash can show whether it has restored the state.
+   */
   #spoiled(before: Before): Spoiled {
     let isInVain = false;
     const repair: Spoiled['repair'] = async (rebuild) => {
       if (isInVain) return false;
-      // A correct load may throw for a passing reason.
+      // If the load threw, try it once more before a rebuild, since a correct load may fail for a temporary reason.
       if (this.#proof === undefined && (await this.#loadsAlike(before).catch(() => false))) return true;
       if (!(await rebuild())) return false;
       isInVain = !(await this.#isAlike(before));

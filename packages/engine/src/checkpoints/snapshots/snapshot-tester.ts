@@ -1,6 +1,7 @@
 /**
- * Loads the snapshot of a `SnapshotStateMachine` into a new object, and compares that with the running one
- * (docs/state-machines.md, "The test of a snapshot"). It runs on the thread of the machine. A snapshot fails only on proof.
+ * Loads the snapshot of a `SnapshotStateMachine` into a new object, and compares the new object with the running one
+ * (docs/state-machines.md, "The test of a snapshot"). The test runs on the machine's thread. A snapshot fails only if
+ * there is proof that it is wrong.
  */
 
 import { createHash } from 'node:crypto';
@@ -27,11 +28,20 @@ import { NewObjects } from './new-objects.ts';
 const MEMORY_FACTOR = 10;
 const UNPAUSED: Slices = { pause: () => undefined, hold: () => () => {} };
 
-/** `why` is the end of a sentence. It has no data of the machine, and nothing that the machine has thrown. */
+/**
+ * The result of a test. `why` is text that completes a sentence. It contains none of the machine's data, and nothing
+ * that the machine has thrown.
+ */
 export type SnapshotVerdict =
-  /** `uncompared`: the fields that differ in a class without a hash. They may be caches. */
+  /**
+   * The snapshot has passed. For a class without a hash, `uncompared` lists the fields that differ after the load,
+   * which may be caches.
+   */
   | { readonly kind: 'passed'; readonly uncompared: readonly string[] }
-  /** The state is like the initial one, before or after the load, so a later snapshot has to be tested. */
+  /**
+   * The test proves nothing, because the state before or after the load equals the initial state. A later snapshot has
+   * to be tested.
+   */
   | { readonly kind: 'empty' }
   | { readonly kind: 'impossible'; readonly why: string; readonly lacksMemory?: true }
   | { readonly kind: 'failed'; readonly why: string; readonly thrown?: string };
@@ -43,19 +53,28 @@ export interface WrittenSnapshot extends SnapshotDigest {
 export interface SnapshotTester {
   /** Why no new object can be tested, if that is known beforehand. */
   readonly obstacle: string | undefined;
-  /** Notes what the running object is like. Call it while the machine has the state of the snapshot, and is idle. */
+  /**
+   * Records the running object's hash, or a summary of its fields. Call it while the machine is idle, and still has the
+   * state of the snapshot.
+   */
   observe(at: StateContext, usesHash: boolean, slices: Slices): Promise<void>;
   /** Tests the snapshot of the state that was last observed. */
   test(pieces: AsyncIterable<Uint8Array>, written: WrittenSnapshot, slices: Slices): Promise<SnapshotVerdict>;
 }
 
-/** The key under which a machine on a thread has the tester of the user's machine. */
+/** The key under which the stand-in for a machine on a thread offers the tester of the real machine. */
 export const SNAPSHOT_TESTER: unique symbol = Symbol('snapshotTester');
 
-/** An object may serve several groups, and only the first finds it new. */
+/**
+ * The `NewObjects` of each machine. They are cached because a machine may serve several groups, and only the first
+ * group sees it in its initial state.
+ */
 const NEW_OBJECTS = new WeakMap<object, NewObjects>();
 
-/** Call before the machine executes or loads anything. Gaios itself writes the snapshots of typed machines, so they have no tester. */
+/**
+ * Returns the tester for a machine's snapshots. Call before the machine executes or loads anything. Typed machines have
+ * no tester, since Gaios itself writes their snapshots.
+ */
 export const snapshotTesterOf = (machine: StateMachine, groupIdx: number): SnapshotTester | undefined => {
   if (!isSnapshotMachine(machine) || isTyped(machine) || CONTENTS in machine) return undefined;
   if (SNAPSHOT_TESTER in machine) return machine[SNAPSHOT_TESTER] as SnapshotTester;
@@ -85,7 +104,10 @@ class LocalTester implements SnapshotTester {
   readonly #machine: SnapshotStateMachine;
   readonly #groupIdx: number;
   readonly #objects: NewObjects;
-  /** The snapshot of a new object at the start. If a later new object has another one, it sees the state of the running one. */
+  /**
+   * The digest of a new object's snapshot, taken at the start. If a later new object gives a different snapshot, it
+   * shares state with the running object.
+   */
   readonly #initial: Promise<SnapshotDigest | undefined> | undefined;
   #at: StateContext = { version: 1 };
   #hash: string | undefined;
@@ -119,12 +141,14 @@ class LocalTester implements SnapshotTester {
     if (this.obstacle !== undefined) return impossible(this.obstacle);
     const [initial, present] = [await this.#initial, await this.#snapshotOfNew(slices)];
     if (initial === undefined || present === undefined) return impossible('a new object gives no snapshot');
-    // A load would put the state of the checkpoint into whatever the two objects share.
+    // Skip the test if new objects share state with the running one, since the load would overwrite that state with the
+    // checkpoint's.
     if (present.sha256 !== initial.sha256)
       return impossible('new objects give different snapshots, so they may share state with the running one');
     const made = this.#objects.make();
     if (written.sha256 === initial.sha256 && (await this.#isLikeRunning(made, slices))) {
-      // A new object shares the hash of a state that is outside, so the snapshot may only seem to be empty.
+      // If `stateHash` never uses `this`, the state is outside the object. A new object then has the same hash anyway,
+      // so the snapshot may only seem to be empty.
       const isOutside =
         this.#hash !== undefined && !/\b(?:this|super)\b/.test(codeOf(Reflect.get(made, 'stateHash')));
       return isOutside ? impossible('its state is outside the object') : { kind: 'empty' };
@@ -150,7 +174,10 @@ class LocalTester implements SnapshotTester {
     return !lacking(this.#fields, [], made).some(({ isMapOrSet }) => isMapOrSet);
   }
 
-  /** Rejects with what the new object throws. */
+  /**
+   * Loads the snapshot into a new object, and compares the result with the running object. Rejects with what the new
+   * object throws.
+   */
   async #load(
     made: SnapshotStateMachine,
     pieces: AsyncIterable<Uint8Array>,
@@ -167,8 +194,9 @@ class LocalTester implements SnapshotTester {
   }
 
   /**
-   * Judges a class without a hash by a second round of saving and loading. A correct load may drop a cache, a header or
-   * tombstones that the snapshot has. But it drops nothing more the second time, and does not look for the cache's entries.
+   * Judges a class without a hash by saving and loading a second time. A correct load may drop a cache, a header or
+   * tombstones that the snapshot has. But it drops nothing more the second time, and does not try to restore the
+   * cache's entries from the snapshot.
    */
   async #judge(
     loaded: SnapshotStateMachine,
@@ -192,7 +220,7 @@ class LocalTester implements SnapshotTester {
     const stringified = marked.find((each) => hasMark(reloaded, each));
     if (stringified !== undefined) return lacksData(stringified, cause);
     const third = await this.#snapshotOf(reloaded, this.#at, slices);
-    // A mark has made the second snapshot larger.
+    // Compare the sizes only if no collection was marked, since a mark makes the second snapshot larger.
     if (marked.length === 0 && third.size < second.size)
       return { kind: 'failed', why: 'each load into a new object loses more of the state' };
     return third.sha256 === (await this.#initial)?.sha256 ? { kind: 'empty' } : passed;
@@ -207,7 +235,7 @@ class LocalTester implements SnapshotTester {
     await loadSnapshot(machine, pieces, { groupIdx: this.#groupIdx, instanceId, size, slices, at: this.#at });
   }
 
-  /** Undefined if the machine has no hash, or returns none. */
+  /** Returns the machine's `stateHash` in hex, or undefined if the machine has no such method, or returns no hash. */
   async #hashOf(machine: SnapshotStateMachine, slices: Slices): Promise<string | undefined> {
     const hash: unknown = await machine.stateHash?.(this.#groupIdx, slices, this.#at);
     if (typeof hash === 'string') return Buffer.from(hash).toString('hex');
@@ -216,7 +244,7 @@ class LocalTester implements SnapshotTester {
       : undefined;
   }
 
-  /** Never rejects. */
+  /** Returns the digest of a new object's snapshot, or undefined if that fails. Never rejects. */
   async #snapshotOfNew(slices: Slices): Promise<SnapshotDigest | undefined> {
     try {
       return await this.#snapshotOf(this.#objects.make(), { version: versionOf(this.#machine) }, slices);
@@ -225,7 +253,7 @@ class LocalTester implements SnapshotTester {
     }
   }
 
-  /** Adds the bytes to `kept`, if that is given. */
+  /** Takes a snapshot, and returns its size and hash. If `kept` is given, the bytes are appended to it. */
   async #snapshotOf(
     machine: SnapshotStateMachine,
     at: StateContext,

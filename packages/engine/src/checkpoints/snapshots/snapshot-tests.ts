@@ -1,7 +1,8 @@
 /**
- * Tests the first snapshot that this process makes of each version of a `SnapshotStateMachine`, before its checkpoint enters
- * the store. A checkpoint whose snapshot fails is discarded. So no start loads it, no peer or backup gets it, and the log stays.
- * The test uses a new object. Only if that is impossible, and the class has a hash, it uses the running one.
+ * Tests the first snapshot that this process makes of each version of a `SnapshotStateMachine`, before its checkpoint
+ * enters the store. If the snapshot fails, the checkpoint is discarded, so no start loads it, no peer or backup gets
+ * it, and the log stays. The test loads the snapshot into a new object. It uses the running object only if a new object
+ * cannot be used, and the class has a `stateHash`.
  */
 
 import type { SnapshotTest } from '@gaios/checkpoint/internal';
@@ -25,11 +26,12 @@ import {
 } from './snapshot-tester.ts';
 
 /**
- * The group waits for a test for this long, so that a small snapshot is loaded while it still is the present state. A load
- * that also updates something outside its object then does no harm. A large snapshot is tested while operations go on.
+ * How long the group pauses for a test. A small snapshot is thus loaded while it still equals the present state, so a
+ * load that also updates something outside its object does no harm. The test of a large snapshot continues while
+ * operations go on.
  */
 const HOLD_MS = 500;
-/** The hash of the running object is given up after this share of `executeSilenceMs`, since the group waits for it. */
+/** Hashing the running object is aborted after this share of `executeSilenceMs`, since the group waits for it. */
 const HASH_SHARE = 1 / 4;
 /** A test is given up if it has made no progress for this many times `executeSilenceMs`. */
 const SILENCES_MAX = 30;
@@ -37,7 +39,7 @@ const SILENCES_MAX = 30;
 interface Tested {
   readonly tester: SnapshotTester;
   readonly running: RunningObjectTest;
-  /** The version that needs no further test. */
+  /** The version of the machine whose snapshots need no further test. */
   doneAt?: number;
   /** Why the last test has failed, for the status. */
   failure?: string | undefined;
@@ -82,11 +84,15 @@ export class SnapshotTests {
     }
   }
 
-  /** Call when a snapshot begins. `slices` are those of its checkpoint. Returns undefined if it needs no test. */
+  /**
+   * Prepares the test of a snapshot that has just begun. `slices` are the time slices of its checkpoint. Returns
+   * undefined if the snapshot needs no test.
+   */
   begin(machine: StateMachine, at: StateContext, slices: Slices): SnapshotTest | undefined {
     const { executor, condition, audit } = this.#group;
     const tested = this.#machines.get(machine);
-    // The checkpoint of a replica that was stopped only keeps its state for the operator.
+    // Test each version only once, and never on a replica that was stopped, whose checkpoint only saves its state for
+    // the operator.
     if (tested === undefined || tested.doneAt === at.version || condition.now.kind !== 'trusted')
       return undefined;
     const { tester } = tested;
@@ -125,7 +131,7 @@ export class SnapshotTests {
   ): Promise<void> {
     const { clock, silenceMs } = this.#shared;
     const { executor, audit } = this.#group;
-    // A hash never overlaps with a query.
+    // Wait for any running query, since `stateHash` must never overlap with one.
     await waitUntil(clock, () => this.#group.isStopped || !executor.isAnswering, Infinity);
     const endMs = clock.monotonicMs() + HASH_SHARE * silenceMs;
     const pause = (): Promise<void> | undefined => {
@@ -135,7 +141,10 @@ export class SnapshotTests {
     await tester.observe(at, audit.comparison.mayHash(machine.smId), { pause, hold: () => () => {} });
   }
 
-  /** Rejects if the checkpoint is aborted, or its file cannot be read. Neither says anything about the class. */
+  /**
+   * Runs the tester, with a limit on the time without progress. Rejects if the checkpoint is aborted, or its file
+   * cannot be read. Neither means that the class is faulty.
+   */
   async #test(
     tester: SnapshotTester,
     pieces: AsyncIterable<Uint8Array>,
@@ -156,7 +165,8 @@ export class SnapshotTests {
           yield piece;
         }
       } catch (error) {
-        // A load that was not awaited may still be reading. Its rejection would be unhandled, and end the process.
+        // After the test is over, never settle. A load that the machine did not await may still be reading, and its
+        // rejection would be unhandled and end the process.
         if (isOver) await new Promise(() => {});
         failure = { error };
         throw error;
@@ -177,7 +187,7 @@ export class SnapshotTests {
     return verdict;
   }
 
-  /** @throws GaiosError CHECKPOINT_FAILED */
+  /** Records and logs the verdict of a test. @throws GaiosError CHECKPOINT_FAILED if the snapshot has failed */
   #conclude(
     machine: StateMachine,
     tested: Tested,
