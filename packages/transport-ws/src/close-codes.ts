@@ -5,7 +5,7 @@ import type { RefusalKind } from '@gaios/sm-base';
 export const closeCodes = {
   goingAway: 1001,
   badFrame: 4000,
-  /** The connection that is given up because the same pair and channel have another one. */
+  /** The connection is closed because the two nodes already have another one for the same channel. */
   duplicate: 4001,
   silent: 4002,
   handshakeTimeout: 4003,
@@ -22,7 +22,7 @@ export const closeCodes = {
   boot: 4105,
   secondProcess: 4106,
   notLoopback: 4107,
-  /** The node has refused the peer (`TransportHandlers.meets`). */
+  /** This code and the next two mean that the node's handler `TransportHandlers.meets` has refused the peer. */
   otherCluster: 4108,
   otherAddress: 4109,
   refused: 4110,
@@ -55,18 +55,23 @@ export const closeNames: { readonly [K in RefusalKind]: CloseName } = {
   other: 'refused',
 };
 
-/** The kind of a refusal, for programs. */
+/** Converts the name of a close code to the `RefusalKind` that the node's handlers get. */
 export function kindOf(name: CloseName | 'other' | undefined): RefusalKind {
   return (Object.keys(closeNames) as RefusalKind[]).find((kind) => closeNames[kind] === name) ?? 'other';
 }
 
-/** For metric labels. Unknown codes must not create new labels. */
+/**
+ * Returns the name of a close code, for metric labels. Unknown codes become `other`, so that they create no new labels.
+ */
 export function closeName(code: number): CloseName | 'other' {
   for (const [name, value] of Object.entries(closeCodes)) if (value === code) return name as CloseName;
   return 'other';
 }
 
-/** Printable ASCII that fits a close frame. Our own reasons may quote strangers, and peers may send anything. */
+/**
+ * Reduces a reason to printable ASCII that fits into a close frame. This node's own reasons may quote an unknown
+ * client, and peers may send anything.
+ */
 export function cleanReason(reason: string): string {
   return reason.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, reasonBytesMax);
 }

@@ -1,7 +1,7 @@
 /**
- * What this node authenticates and encrypts its connections with. While a cluster changes its secret, or moves between a
- * secret and certificates, there are several choices. The acceptor takes any of them, and the dialler tries them in turn.
- * So a peer that knows only one needs to know nothing of the others.
+ * The keys and certificates with which this node authenticates and encrypts its connections. A node has several while
+ * its cluster changes the secret, or moves between a secret and certificates. The accepting side takes any of them, and
+ * the dialling side tries them in turn. So a peer needs to know only one of them.
  */
 
 import { createSecretKey, type KeyObject } from 'node:crypto';
@@ -12,7 +12,10 @@ import type { Auth } from './hello.ts';
 import type { TransportOptions, TransportTls } from './options.ts';
 import { provedPsk, pskOf, type Mismatch, type Psk } from './secrets/psk.ts';
 
-/** For one connection. It has either `tls` or `psk`. A `secret` is proved in addition to the certificate. */
+/**
+ * The credential for one connection. It has either `tls` or `psk`. If it has a `secret`, the handshake proves that in
+ * addition to the certificate.
+ */
 export interface Credential {
   readonly tls?: TransportTls | undefined;
   readonly psk?: Psk | undefined;
@@ -23,9 +26,9 @@ export interface Credential {
 export const secretsDiffer = 'the shared secrets differ';
 
 export class Credentials {
-  /** For new connections. */
+  /** The certificates that new connections use. */
   tls: TransportTls | undefined;
-  /** False if a certificate is required. */
+  /** Whether pre-shared keys are used. False if every peer must show a certificate. */
   readonly usesKeys: boolean;
   readonly #secrets: readonly KeyObject[];
   #keys: readonly Psk[] | undefined;
@@ -38,7 +41,11 @@ export class Credentials {
     this.usesKeys = tls === undefined || acceptsEither;
   }
 
-  /** A node that never meets a peer makes no cookie. @throws GaiosError TRANSPORT_INSECURE if it can have none */
+  /**
+   * Returns the pre-shared keys, which are derived from the secrets, or else from the cookie. The cookie is made on
+   * first use, so a node that never meets a peer makes none.
+   * @throws GaiosError TRANSPORT_INSECURE if the node needs a cookie and cannot have one
+   */
   keys(): readonly Psk[] {
     if (!this.usesKeys) return [];
     if (this.#secrets.length === 0) return [pskOf(this.#currentCookie().secret, 'peers')];
@@ -46,8 +53,8 @@ export class Credentials {
   }
 
   /**
-   * Reads the cookie for each new connection. The system may clean its temporary folder, and a node that starts
-   * afterwards makes a new cookie. While no cookie can be made, the last one serves.
+   * Reads the cookie anew for each connection, because the system may clean its temporary folder, and a node that
+   * starts afterwards makes a new cookie. While no cookie can be read or made, the last one is used.
    */
   #currentCookie(): Cookie {
     try {
@@ -58,14 +65,17 @@ export class Credentials {
     }
   }
 
-  /** In the order in which they are tried; at least one. Throws as `keys` does. */
+  /** Returns the credentials in the order in which a dial tries them. There is at least one. Throws as `keys` does. */
   forDialling(): Credential[] {
     const { tls } = this;
     if (this.usesKeys) return [...(tls ? [{ tls }] : []), ...this.keys().map((psk) => ({ psk }))];
     return this.#secrets.length === 0 ? [{ tls }] : this.#secrets.map((secret) => ({ tls, secret }));
   }
 
-  /** @param tls the certificates that the port had when it accepted the socket */
+  /**
+   * Returns the credential of an accepted socket. `tls` are the certificates that the port had when it accepted the
+   * socket.
+   */
   forAccepting(socket: Socket, tls: TransportTls | undefined): Credential {
     const [secret, ...otherSecrets] = this.#secrets;
     const psk = provedPsk(socket);
@@ -73,14 +83,20 @@ export class Credentials {
     return this.usesKeys ? { tls } : { tls, secret, otherSecrets };
   }
 
-  /** For people: why a peer has none of this node's keys. An admin port has other keys, and answers in the same way. */
+  /**
+   * The message that explains why a peer has none of this node's keys. The address may also be an admin port, which has
+   * other keys, and fails in the same way.
+   */
   get whyNoKey(): string {
     if (this.#cookie === undefined) return `${secretsDiffer}, or that address is not a port for peers`;
     return `${secretsDiffer}: this node has no \`secret\`, so it uses ${this.#cookie.path}. Nodes of different users or containers need the same \`secret\``;
   }
 }
 
-/** Those of the remaining credentials that may still fit. `auth`: the handshake has shown that the peer has another secret. */
+/**
+ * Returns the remaining credentials that are still worth trying after this failure. `auth` means that the handshake has
+ * shown that the peer has another secret.
+ */
 export function stillFitting(
   others: readonly Credential[],
   failure: Mismatch | 'auth',
@@ -89,7 +105,7 @@ export function stillFitting(
   return failure === 'no key' ? others.filter(({ psk }) => psk) : others;
 }
 
-/** What the handshake needs of a credential. */
+/** Returns the options with which the handshake proves a credential. */
 export function provingWith(
   credential: Credential,
 ): { auth: Auth } & Pick<HandshakeOptions, 'secret' | 'otherSecrets'> {

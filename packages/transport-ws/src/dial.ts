@@ -17,11 +17,14 @@ import { socketOptions } from './socket-options.ts';
 
 export interface DialParts {
   readonly path: string;
-  /** Undefined: any certificate of the authority will do for now. */
+  /**
+   * The node that the peer's certificate must name. If undefined, TLS accepts any certificate that the authority has
+   * signed.
+   */
   readonly node: NodeOnRecord | undefined;
   readonly target: HostPort;
   readonly credential: Credential;
-  /** Without a secret and TLS, only this machine may answer. */
+  /** Whether to accept only a peer on a loopback address. It is set if the node has neither a secret nor TLS. */
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
   readonly clock: Clock;
@@ -29,8 +32,8 @@ export interface DialParts {
   readonly onOpen: (ws: WebSocket, socket: Socket) => void;
   readonly onFailed: (reason: string, refused: boolean) => void;
   /**
-   * Called in place of `onFailed` if the peer does not speak the TLS of the credential. Not if both sides have
-   * certificates, and one is refused.
+   * Called instead of `onFailed` if the peer does not use the kind of TLS that the credential needs. If both sides have
+   * certificates and one is refused, `onFailed` is called.
    */
   readonly onMismatch: (mismatch: Mismatch, reason: string) => void;
   /** Called before `onFailed` if a node answers that it does not serve the path. */
@@ -56,7 +59,7 @@ export class Dial {
     this.#abortStep = resolver.resolve(target.host, (resolved) => this.#connect(resolved));
   }
 
-  /** Whether it has got as far as a TCP connection. */
+  /** Whether the attempt has got as far as a TCP connection. */
   get connected(): boolean {
     return this.#step === 'upgrade';
   }
@@ -92,18 +95,19 @@ export class Dial {
     const socket = connectTls({ socket: tcp, host, servername, ...tls });
     const options: ClientOptions = {
       ...socketOptions(tuning),
-      // Masks protect careless proxies, which do not exist between peers. Both sides skip a mask of zeros.
+      // Use a WebSocket mask of zeros, which both sides skip. Masks only protect careless proxies, and there are none
+      // between peers.
       generateMask: (mask) => void mask.fill(0),
       followRedirects: false,
       createConnection: () => socket,
     };
-    // The URL does not contain the address: ws would throw for hosts like `node.1` and for link-local addresses with an
-    // interface.
+    // The URL has a placeholder instead of the real address. `ws` would throw for hosts like `node.1`, and for
+    // link-local addresses with an interface.
     const ws = new WebSocket(`wss://gaios${path}`, options);
     this.#step = 'upgrade';
     this.#abortStep = () => ws.terminate();
     ws.on('unexpected-response', (_request, response: IncomingMessage) => {
-      // The words tell a node from any other HTTP server (peer-port.ts).
+      // The status text `Refused` tells a Gaios node apart from any other HTTP server (peer-port.ts).
       if (response.statusCode === 404 && response.statusMessage === 'Refused') onNoPath?.();
       this.#fail(`Unexpected server response: ${response.statusCode}`);
     });
@@ -137,14 +141,15 @@ export class Dial {
   #fail(reason: string, refused = false): void {
     if (!this.#end()) return;
     this.#abortStep();
-    // Only after a failure, since the system puts the address first that is most likely to work.
+    // Have the next attempt begin with another address of the host. This is done only after a failure, since the system
+    // lists first the address that is most likely to work.
     if (this.#first) this.#parts.resolver.passOver(this.#parts.target.host, this.#first);
     const dns =
       this.#dnsProblem === undefined ? '' : ` (its last known address was tried: ${this.#dnsProblem})`;
     this.#parts.onFailed(reason + dns, refused);
   }
 
-  /** Returns false if the attempt had already ended. */
+  /** Marks the attempt as ended. Returns false if it had already ended. */
   #end(): boolean {
     if (this.#over) return false;
     this.#over = true;
@@ -160,7 +165,10 @@ function whyNoMatch(mismatch: Mismatch, { credential: { tls } }: DialParts): str
   return `does not speak TLS, and this node does${advice}`;
 }
 
-/** After a semicolon, Node.js advises flags that have no effect on `tls.ca`. */
+/**
+ * Describes why TLS has refused the peer's certificate. It cuts Node.js's message at the semicolon, because the rest
+ * recommends flags that have no effect on `tls.ca`.
+ */
 function whyRefused({ code, message }: NodeJS.ErrnoException, target: HostPort): string {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return message;
   return `${message.replace(/;.*/, '')}, so TLS refuses the certificate at ${formatAddress(target)}`;

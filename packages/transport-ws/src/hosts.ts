@@ -11,23 +11,23 @@ import { setImmediate } from 'node:timers';
 import { formatAddress, GaiosError } from '@gaios/sm-base';
 import type { LookupRequest } from '@gaios/sm-base/internal';
 
-/** Any port will do, since nothing is sent. */
+/** The port to which `sourceFor` connects its UDP socket. Any port will do, since nothing is sent. */
 const discardPort = 9;
 
-/** Such a host has no address (RFC 6761), so it is never looked up. */
+/** Whether the host is in the domain `.invalid`. Such a host has no address (RFC 6761), so it is never looked up. */
 const isInvalidHost = (host: string): boolean => /\.invalid\.?$/i.test(host);
 
-/** The lookup of a `Resolver` that dials peers. */
+/** Looks up the addresses of a peer's host. It is the lookup function of the `Resolver` that dials peers. */
 export function lookUpPeer({ name, done }: LookupRequest): void {
   const family = isIP(name);
-  // The hints are those of `net.connect`.
+  // Use the same hints as `net.connect` does.
   const hints = process.platform === 'win32' ? 0 : callbackDns.ADDRCONFIG;
   if (family !== 0) setImmediate(done, null, [{ address: name, family }]);
   else if (isInvalidHost(name)) setImmediate(done, Object.assign(new Error(name), { code: 'ENOTFOUND' }), []);
   else callbackDns.lookup(name, { all: true, hints }, done);
 }
 
-/** For people: why a name has no addresses, or why they may be out of date. */
+/** Returns a message that says why a name has no addresses, or why they may be out of date. */
 export function lookupProblem(name: string, problem: 'late' | NodeJS.ErrnoException): string {
   if (problem === 'late') return `the DNS lookup of ${name} has not answered yet`;
   return problem.code === 'ENOTFOUND'
@@ -35,7 +35,10 @@ export function lookupProblem(name: string, problem: 'late' | NodeJS.ErrnoExcept
     : `the DNS lookup of ${name} failed: ${problem.code ?? problem.message}`;
 }
 
-/** Of one family, since a node that has both would count twice. `lookup` also reads /etc/hosts, and the search domains. */
+/**
+ * Returns all addresses of a host, but of only one family, preferably IPv4, since a node that has both would count
+ * twice. It uses `dns.lookup`, which also reads /etc/hosts and applies the search domains.
+ */
 export async function resolveAll(host: string): Promise<string[]> {
   const all = await query(host, () => dns.lookup(host, { all: true }));
   const ipv4 = all.filter(({ family }) => family === 4);
@@ -43,17 +46,24 @@ export async function resolveAll(host: string): Promise<string[]> {
 }
 
 /**
- * `dns.resolveSrv`, unless the program has already chosen its name servers. `dns.setServers` replaces that function.
- * Bun lacks `getServers`, and must get as far as the error that says that it cannot run a node.
+ * The original `dns.resolveSrv`, or undefined if the program has already chosen its own name servers. `dns.setServers`
+ * replaces that function, so a comparison shows whether it was called later. `getServers` is called with `?.` because
+ * Bun lacks it, and must get as far as the error which says that Bun cannot run a node.
  */
 const systemLookup =
   dns.getServers?.().join() === new dns.Resolver().getServers().join() ? dns.resolveSrv : undefined;
 
-/** A resolver of Node.js reads /etc/resolv.conf only once. So each version of that file gets a new resolver. */
+/**
+ * Looks up SRV records. It creates a new resolver whenever /etc/resolv.conf has changed, because a resolver of Node.js
+ * reads that file only once.
+ */
 export class SrvResolver {
   #system: { readonly resolvConf: string; readonly resolver: Resolver } | undefined;
 
-  /** Every target counts, whatever its priority. The root as a target means that there is no service (RFC 2782). */
+  /**
+   * Returns the addresses of all targets of a service, whatever their priority. The target `.` is left out, since it
+   * means that there is no service (RFC 2782).
+   */
   async resolve(service: string): Promise<string[]> {
     const records = await query(service, () => this.#resolver().resolveSrv(service));
     return records.flatMap(({ name, port }) =>
@@ -84,7 +94,10 @@ async function query<T>(name: string, ask: () => Promise<T>): Promise<T> {
   });
 }
 
-/** None in a sandbox that forbids netlink sockets, as systemd's `RestrictAddressFamilies` can. */
+/**
+ * Returns the IP addresses of this computer. The list is empty in a sandbox that forbids netlink sockets, as systemd's
+ * `RestrictAddressFamilies` can.
+ */
 export function interfaceIps(): string[] {
   try {
     return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
@@ -93,12 +106,15 @@ export function interfaceIps(): string[] {
   }
 }
 
-/** An IPv6 address has many spellings. This is the one that the system uses. */
+/** Returns an IP address in the spelling that the system uses. An IPv6 address can be written in many ways. */
 export function canonicalIp(ip: string): string {
   return isIPv6(ip) ? new SocketAddress({ address: ip, family: 'ipv6' }).address : ip;
 }
 
-/** To connect a UDP socket sends nothing, but makes the kernel choose a route. */
+/**
+ * Returns the local address from which this computer would reach `ip`. It connects a UDP socket, which sends nothing,
+ * but makes the kernel choose a route.
+ */
 export async function sourceFor(ip: string): Promise<string | undefined> {
   const socket = createSocket(isIPv6(ip) ? 'udp6' : 'udp4');
   try {

@@ -1,15 +1,17 @@
 /**
- * One channel to one peer, across all its connections: dials, settles duplicates, queues and sends.
+ * One channel to one peer, across all its connections. A link dials, resolves duplicate connections, and queues and
+ * sends payloads.
  *
- * Both sides dial when they have no connection, the higher node id a little later. If this still results in two
- * connections, the one dialled by the lower node id stays. Each side decides this alone, with the same result. The
- * higher node gives up its own dial as soon as it has a connection from the lower one. The lower node never gives up a
- * dial that has reached the peer, and lets the new connection replace the present one. Until then it sends nothing, so
- * that nothing is lost with the old connection. A side whose connection was closed as a duplicate waits for the other
- * one before it reports the peer as down, so the state does not flap.
+ * Both sides dial when they have no connection, and the node with the higher id dials a little later. If this still
+ * results in two connections, the one that the lower id has dialled stays. Each side decides this alone, with the same
+ * result. The higher node gives up its own dial as soon as it has a connection from the lower node. The lower node
+ * never gives up a dial that has reached the peer, and lets the new connection replace the present one. Until then it
+ * sends nothing, so that nothing is lost with the old connection. A side whose connection was closed as a duplicate
+ * waits for the winning connection before it reports the peer as down, so the state does not flap.
  *
- * A side that hears nothing on its connection dials, too, and names that connection in its hello. The new one replaces
- * it, whoever dialled. If the old one is heard first, the dial is given up: a slow link or a paused peer loses nothing.
+ * A side that hears nothing on its connection also dials, and names the silent connection in its hello. The new
+ * connection then replaces the silent one, whichever side had dialled that. If something arrives on the old connection
+ * first, the dial is given up, so a slow link or a paused peer loses nothing.
  */
 
 import type { Channel, Clock, LinkState, Random, Timer } from '@gaios/sm-base';
@@ -18,7 +20,7 @@ import type { TransportTuning } from './options.ts';
 import { SendQueue, type QueueBounds } from './queue.ts';
 
 export interface DialAttempt {
-  /** Whether it has got as far as a TCP connection. */
+  /** Whether the attempt has got as far as a TCP connection. */
   isConnected(): boolean;
   giveUp(): void;
 }
@@ -26,7 +28,7 @@ export interface DialAttempt {
 export interface LinkObserver {
   onLinkUp(link: Link, connection: Connection): void;
   onLinkDown(link: Link, reason: string, name?: Closed['name']): void;
-  /** Payloads that will not be sent. */
+  /** Called when `count` payloads were dropped, and so will never be sent. */
   onDropped(link: Link, count: number, why: string): void;
   /** A dial failed. `closed` is set if it got as far as a handshake. */
   onDialFailed(link: Link, reason: string, refused: boolean, closed?: Closed): void;
@@ -42,7 +44,7 @@ export interface LinkParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly observer: LinkObserver;
-  /** Carries the payloads of this link while the peer can be reached only there. */
+  /** Another link to the same peer. It carries this link's payloads while only that link can get a connection. */
   readonly fallback?: Link;
 }
 
@@ -63,13 +65,16 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
   #upSinceMs = 0;
   #dial: DialAttempt | undefined;
   #dialledMs = 0;
-  /** The connection that the fallback had when the last dial failed. */
+  /**
+   * The connection that the fallback link had when this link's last dial failed. While it is up, payloads go through
+   * the fallback.
+   */
   #reachedOn: Connection | undefined;
   /** The connection that `redial` was last called for, and when something had last arrived on it. */
   #silent: { readonly connection: Connection; readonly heardMs: number } | undefined;
   #retry: Timer | undefined;
   #settle: Timer | undefined;
-  /** Set while nothing is sent because a dial under way may replace the connection. */
+  /** The timer that pauses sending. It is set while a dial under way may still replace the connection. */
   #hold: Timer | undefined;
   #failures = 0;
   #triesOther = false;
@@ -111,7 +116,10 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     return this.#queue.bytes - this.#chunkedBytes + urgent + (this.#active?.unsentBytes ?? 0);
   }
 
-  /** The last dial failed at the peer's first address, so the next one goes to its other address, if it has one. */
+  /**
+   * Whether the next dial goes to the peer's other address, if it has one. That is so after a dial to its first address
+   * has failed.
+   */
   get triesOther(): boolean {
     return this.#triesOther;
   }
@@ -127,14 +135,17 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     if (!this.#active && !this.#settling) this.#dialAfter(this.#staggerMs());
   }
 
-  /** Dials the peer's first address after the shortest backoff. Later backoffs stay as they are. */
+  /**
+   * Dials the peer's first address after the shortest backoff. Unlike `dialSoon`, it does not reset the backoff for
+   * later failures.
+   */
   dialOnce(): void {
     if (this.#active || this.#dial || this.#settling) return;
     this.#triesOther = false;
     this.#dialAfter(this.#parts.tuning.backoffMinMs);
   }
 
-  /** The connection that is to be replaced, as long as nothing arrives on it. */
+  /** The connection that `redial` is replacing. It is undefined once something has arrived on that connection again. */
   get silent(): Connection | undefined {
     const { connection, heardMs } = this.#silent ?? {};
     if (!connection || connection !== this.#active) return undefined;
@@ -149,7 +160,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     if (!this.#dial) this.#startDial();
   }
 
-  /** Like `redial`, for a connection that works. */
+  /** Dials a replacement for a connection that still works, for example because the certificates have changed. */
   renew(): void {
     if (this.#active && !this.#dial && !this.#stopped) this.#startDial();
   }
@@ -171,7 +182,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
 
   send(payload: Uint8Array): void {
     if (payload.length > this.#payloadBytesMax()) return this.#drop('too-large');
-    // While the link keeps up, a message of consensus does not pass the queue.
+    // Send a payload of the consensus channel directly if nothing is queued before it.
     const isDirect = this.channel === 'consensus' && !this.#hold && !this.#hasMore();
     if (isDirect && this.#active?.writable === true) return this.#active.send(payload);
     const before = this.#queue.dropped;
@@ -183,7 +194,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
 
   sendUrgent(payload: Uint8Array): void {
     if (payload.length > this.#payloadBytesMax()) return this.#drop('too-large');
-    // Heartbeats become stale quickly, so they do not wait for a connection.
+    // Drop an urgent payload if there is no connection. These are heartbeats, which become stale quickly.
     if (!this.#active) return this.#drop('down');
     this.#urgent.push(payload);
     if (this.#urgent.length > this.#parts.tuning.urgentQueueMax) {
@@ -193,7 +204,10 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     this.#pump();
   }
 
-  /** Whether a new connection from the same process of the peer should be added or should replace the present one. */
+  /**
+   * Whether the link accepts a new connection from the same process of the peer, either as its first connection or in
+   * place of the present one.
+   */
   wants(dialledBySelf: boolean, replaces: string | undefined): boolean {
     if (this.#stopped) return false;
     const active = this.#active;
@@ -234,7 +248,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     else if (connection.dialled && !connection.wasUp) this.#dialClosed(closed);
   }
 
-  /** `closed` is set if the attempt got as far as a handshake. */
+  /** Records a failed dial, and schedules the next one. `closed` is set if the attempt got as far as a handshake. */
   dialFailed(reason: string, refused: boolean, closed?: Closed): void {
     this.#dial = undefined;
     this.#triesOther = !this.#triesOther;
@@ -243,15 +257,19 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     this.#release();
     if (this.#active || this.#settling || this.#stopped) return;
     this.#queue.rebound(this.#bounds(this.usesFallback));
-    // A single refusal says nothing about the peer's other address, which is dialled next.
+    // Use the long delay only after two refusals in a row. A single refusal says nothing about the peer's other
+    // address, which is dialled next.
     const refusedAgain = refused && this.#state === 'refused';
     this.#state = refused ? 'refused' : 'down';
     this.#reason = reason;
-    // A dial that got no answer has waited long enough.
+    // Subtract the time that this dial took from the backoff, since a dial that got no answer has waited long enough.
     this.#dialAgain(refusedAgain, this.#parts.clock.monotonicMs() - this.#dialledMs);
   }
 
-  /** If our dial was refused as a duplicate, the connection that won is here or about to come up. */
+  /**
+   * Handles a dialled connection that was closed during its handshake. A refusal as a duplicate is no failure, since
+   * the winning connection is already up or about to be.
+   */
   #dialClosed(closed: Closed): void {
     if (closed.name !== 'duplicate') {
       this.dialFailed(closed.reason, closed.refused, closed);
@@ -323,7 +341,10 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     return this.#isPreferred(true) ? 0 : this.#parts.tuning.dialStaggerMs;
   }
 
-  /** Waits half to all of the doubled backoff, so that nodes that failed together do not return together. */
+  /**
+   * Schedules the next dial with exponential backoff. It waits a random time between half and all of the backoff, so
+   * that nodes that failed together do not retry together.
+   */
   #dialAgain(refused: boolean, waitedMs = 0): void {
     const { tuning, random } = this.#parts;
     const doubled = tuning.backoffMinMs * 2 ** Math.min(this.#failures++, doublingsMax);
@@ -371,7 +392,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     return this.#urgent.length > 0 || this.#queue.length > 0;
   }
 
-  /** Passes on what the socket accepts now: urgent payloads first, then the queue. */
+  /** Writes as many payloads as the socket accepts now, first the urgent ones and then the queue. */
   readonly #pump = (): void => {
     if (this.usesFallback) return this.#passTo(this.#parts.fallback as Link);
     const connection = this.#active;
@@ -384,7 +405,10 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     else this.#pumpLater();
   };
 
-  /** Leaves half of the fallback's queue to votes. The rest waits for the next payload or dial. */
+  /**
+   * Moves queued payloads to the fallback link, but fills at most half of its queue, so that there is room for votes.
+   * The rest is moved at the next `send` or dial.
+   */
   #passTo(fallback: Link): void {
     const bytesMax = this.#parts.tuning.consensusQueueBytesMax / 2;
     for (let next = this.#queue.peek(); next && fallback.queuedBytes < bytesMax; next = this.#queue.peek()) {
@@ -393,7 +417,10 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     }
   }
 
-  /** The kernel accepted everything at once, so others get a turn before the rest. */
+  /**
+   * Defers the rest of the sending, so that other work gets a turn. It is used when the kernel has accepted everything
+   * at once, so that there is no drain to wait for.
+   */
   #pumpLater(): void {
     if (this.#pumpDeferred) return;
     this.#pumpDeferred = true;

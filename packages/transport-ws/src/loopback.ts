@@ -9,7 +9,7 @@ export function isLoopbackIp(address: string): boolean {
   return ip === '::1' || ip === '0:0:0:0:0:0:0:1';
 }
 
-/** Whether the host may be on loopback. Names count as such here, and are checked again when they are resolved. */
+/** Whether the host may be on loopback. Any host name passes here, and is checked again when it is resolved. */
 export function isLoopbackHost(host: string): boolean {
   return isIP(host) === 0 ? true : isLoopbackIp(host);
 }

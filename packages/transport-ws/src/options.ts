@@ -240,7 +240,7 @@ export type TransportOptionName = keyof typeof transportOptionRows;
 export type TransportTuning = { readonly [name in TransportOptionName]: number };
 
 export interface TransportTls {
-  /** PEM. The peers' certificates must be signed by `ca` and name their nodes, as `namesNode` says. */
+  /** PEM texts. The peers' certificates must be signed by `ca`, and must name their nodes as `namesNode` requires. */
   readonly ca: string | Buffer;
   readonly cert: string | Buffer;
   readonly key: string | Buffer;
@@ -251,19 +251,23 @@ export interface TransportOptions {
   readonly clusterName: string;
   /** `host:port` to listen on. With port 0, the system chooses one. */
   readonly listenAddress: string;
-  /** Explains why a node is not among the peers, if more is known than that. The node is told the reason. */
+  /**
+   * Returns a more specific reason why a node is not among the peers, if one is known. The refused node is told that
+   * reason.
+   */
   readonly whyUnknown?: (peer: { readonly nodeId: number; readonly storageId: string }) => string | undefined;
   /** The nodes that may connect. An entry for this node itself is ignored. */
   readonly peers: readonly PeerAddress[];
   /**
-   * Shared by all nodes; at least 16 bytes. Of a list, all are accepted, and a dial tries them in turn. Without `secret`
-   * and `tls`, the user's cookie takes its place, and only loopback addresses are allowed.
+   * The secret that all nodes share, of at least 16 bytes. If it is a list, each of the secrets is accepted, and a dial
+   * tries them in turn. Without `secret` and `tls`, the user's cookie file is the secret, and only loopback addresses
+   * are allowed.
    */
   readonly secret?: string | Uint8Array | readonly (string | Uint8Array)[];
   readonly tls?: TransportTls;
   /**
-   * With both `secret` and `tls`: a peer needs only one of them, and not both. A dial uses the secret only if the peer
-   * has no certificate.
+   * If this is true and both `secret` and `tls` are set, a peer needs only one of the two. A dial then uses the secret
+   * only if the peer has no certificate.
    */
   readonly acceptsEither?: boolean;
   readonly tuning?: Readonly<Partial<Record<TransportOptionName, number>>>;
@@ -274,7 +278,10 @@ const clusterNameMax = 128;
 /** Node ids have 16 bits. */
 export const nodeIdMax = 65_535;
 
-/** Fills in defaults. @throws GaiosError INVALID_OPTIONS with all violations in `facts.violations` */
+/**
+ * Validates the options, and returns the tuning with its defaults filled in. @throws GaiosError INVALID_OPTIONS with
+ * all violations in `facts.violations`
+ */
 export function checkOptions(options: TransportOptions): TransportTuning {
   const violations = [...basicViolations(options), ...peerViolations(options.peers)];
   const tuning: Record<string, number> = {};

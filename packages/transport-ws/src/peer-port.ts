@@ -14,8 +14,9 @@ import type { TransportTls, TransportTuning } from './options.ts';
 import { hasOfferedPsk, provedPsk, type Psk } from './secrets/psk.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 
-// This is the first module of a node that needs a recent built-in, and `duplexPair` is the newest one that a node needs.
-// Gaios imports neither it nor `zlib.crc32` by name, since a missing name is a SyntaxError before any code runs.
+// Give a clear error if Node.js is too old. This is the first module of a node that needs a recent built-in, and
+// `duplexPair` is the newest one that a node needs. Gaios imports neither it nor `zlib.crc32` by name, since a missing
+// name would be a SyntaxError before this check runs.
 if (!('duplexPair' in stream)) {
   const detail = `Node.js ${process.versions.node} is too old for Gaios. Install Node.js 22.14, or 24 or later`;
   throw new GaiosError('UNSUPPORTED_RUNTIME', detail);
@@ -23,20 +24,30 @@ if (!('duplexPair' in stream)) {
 
 export interface PeerPortParts {
   readonly tls?: TransportTls | undefined;
-  /** The pre-shared keys. Undefined: only certificates count. */
+  /** Returns the pre-shared keys. If it is undefined, only certificates are accepted. */
   readonly keys: (() => readonly Psk[]) | undefined;
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
   readonly metrics?: Metrics | undefined;
-  /** TLS has refused the certificate of a client, who may be anybody. `reason` is a code of OpenSSL. */
+  /**
+   * Called when TLS has refused the certificate of a client, which may be any stranger. `reason` is an error code of
+   * OpenSSL.
+   */
   readonly onBadCertificate: (facts: { from: string | undefined; reason: string }) => void;
-  /** A client has offered a key that is none of these, at a port that has no certificate. */
+  /**
+   * Called when a client has offered a pre-shared key that this port does not know, and the port has no certificate.
+   */
   readonly onNoKey: (from: string | undefined) => void;
-  /** A client has asked for a WebSocket without TLS, at a port that has keys. */
+  /**
+   * Called when a client has asked for a WebSocket without TLS. Only a port with keys lets such a request get that far.
+   */
   readonly onPlainText: (from: string | undefined) => void;
 }
 
-/** `tls`: the certificates that the port had when it accepted the connection, or earlier ones. */
+/**
+ * Gets each new WebSocket. `tls` are the certificates that the port had when it accepted the connection, or earlier
+ * ones.
+ */
 type OnSocket = (ws: WebSocket, socket: Socket, tls: TransportTls | undefined) => void;
 
 const requestHeaderBytesMax = 8 * 1024;
@@ -45,7 +56,10 @@ export class PeerPort {
   readonly #parts: PeerPortParts;
   readonly #listener: Listener;
   readonly #upgrader: WebSocketServer;
-  /** Each with the certificates at its start. They are idle until they are WebSockets. */
+  /**
+   * The open connections, each with the certificates that the port had when it began. A connection counts as idle until
+   * it is upgraded to a WebSocket.
+   */
   readonly #connections = new Connections<TransportTls | undefined>();
   readonly #paths = new Map<string | undefined, OnSocket>();
   #tls: TransportTls | undefined;
@@ -72,7 +86,8 @@ export class PeerPort {
     server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) =>
       this.#tlsFailed(socket, error.code),
     );
-    // Node would refuse a client that has a key for its lack of a certificate, so a port with both leaves that to us.
+    // Close a TLS connection that has proved neither a certificate nor a key. A port that accepts both must check this
+    // itself, since Node.js would refuse a client with a key for its lack of a certificate.
     server.prependListener('secureConnection', (socket: Partial<TLSSocket> & Socket) => {
       if (socket.encrypted !== true || socket.authorized === true || provedPsk(socket)) return;
       this.#tlsFailed(socket as TLSSocket);
@@ -85,7 +100,7 @@ export class PeerPort {
   }
 
   /**
-   * Returns the address with the actual port. After a failure, another address may be tried.
+   * Starts listening, and returns the address with the actual port. After a failure, another address may be tried.
    * @throws GaiosError TRANSPORT_ADDRESS, TRANSPORT_INSECURE
    */
   async listen(address: HostPort): Promise<HostPort> {
@@ -103,7 +118,10 @@ export class PeerPort {
     return { host: address.host, port: bound?.port ?? address.port };
   }
 
-  /** For new connections. @throws GaiosError INVALID_OPTIONS if the certificate or key cannot be used */
+  /**
+   * Sets the certificates that new connections use. @throws GaiosError INVALID_OPTIONS if the certificate or key cannot
+   * be used
+   */
   setTls(tls: TransportTls): void {
     try {
       this.#listener.setTls(tls);
@@ -118,7 +136,7 @@ export class PeerPort {
     this.#refusing = true;
   }
 
-  /** Closes everything that is left. */
+  /** Stops listening, and destroys all remaining connections. */
   destroy(): void {
     void this.#listener.close();
     this.#connections.destroyAll();
@@ -144,7 +162,8 @@ export class PeerPort {
 
   #tlsFailed(socket: TLSSocket & { _parent?: Socket }, code?: string): void {
     this.#turnAway('tls');
-    // The socket may be closed by now. Only the TCP socket below it remembers the address.
+    // Read the address from the underlying TCP socket. The TLS socket may be closed by now, and then no longer knows
+    // it.
     const from = socket['_parent']?.remoteAddress;
     if (socket.authorizationError)
       this.#parts.onBadCertificate({ from, reason: String(socket.authorizationError) });
@@ -152,7 +171,10 @@ export class PeerPort {
       this.#parts.onNoKey(from);
   }
 
-  /** A peer needs only a moment for its upgrade, so the oldest connection without one makes way. */
+  /**
+   * Tracks a new connection. If there are too many, it closes the oldest that is not a WebSocket yet, since a real peer
+   * needs only a moment for its upgrade.
+   */
   #connected(socket: Socket): void {
     const connections = this.#connections;
     connections.add(socket, this.#tls);
@@ -172,7 +194,7 @@ export class PeerPort {
     if (!onSocket && request.url !== upgradePath) return this.#refuse(socket, 'http', 404);
     if (loopbackOnly && !isLoopbackIp(socket.remoteAddress ?? ''))
       return this.#refuse(socket, 'not-loopback', 403);
-    // A node with `discover` listens before it can have peers.
+    // Answer 503 while the node is closing or still starting. A node with `discover` listens before it can have peers.
     if (this.#refusing || !onSocket)
       return this.#refuse(socket, this.#refusing ? 'closing' : 'starting', 503);
     const connection = this.#connections.find(socket);

@@ -1,7 +1,7 @@
 /**
- * The state of one peer, and the final decision on which process may act as the peer. Its disk must not be an older
- * copy of one seen before (docs/recovery.md), and only one process may run as the peer: the one whose disk the node
- * ranks highest, or else the one that came first.
+ * The state of one peer, and the final decision on which process may act as that peer. The process's disk must not be
+ * an older copy of a disk seen before (docs/recovery.md). Only one process may run as the peer. That is the process
+ * whose disk this node ranks highest, or else the one that came first.
  */
 
 import { isSameAddress, type PeerStatus } from '@gaios/sm-base';
@@ -12,8 +12,9 @@ import { Link, type LinkParts } from './link.ts';
 
 export interface PeerParts extends Omit<LinkParts, 'channel'> {
   /**
-   * Where this node's options say that the peer is. It is dialled in turn with the peer's address: if all nodes of a
-   * cluster move at once, the addresses in the log reach nobody who could change them.
+   * The peer's address according to this node's options. It is dialled in turn with the peer's current address, which
+   * comes from the log. If all nodes of a cluster move at once, the addresses in the log reach nobody who could change
+   * them.
    */
   readonly otherAddress: string | undefined;
   /** Returns why the peer is refused if this node remembers more of the peer's disk than the disk has now. */
@@ -29,7 +30,10 @@ interface Admitted {
   readonly rank: number;
 }
 
-/** For each storageId the highest boot seen, and the process that had it. Least recently seen first. */
+/**
+ * For each disk (storageId) of a peer, the highest boot number seen, and the process that had it. The least recently
+ * seen disk is first.
+ */
 export type Boots = Map<string, Admitted>;
 
 export class Peer {
@@ -40,9 +44,9 @@ export class Peer {
   isIntroduced = false;
   readonly #parts: PeerParts;
   readonly #boots: Boots;
-  /** The processes that came while another one was connected and alive. */
+  /** The run ids of the processes that tried to connect as this peer while another process was connected and alive. */
   readonly #secondRunIds = new Set<string>();
-  /** The process because of which the connected one is being probed. */
+  /** The run id of the new process that has triggered a probe of the connected process, while that probe runs. */
   #probedFor: string | undefined;
   #address: string;
   /** When the consensus connection was last found silent or missing. */
@@ -57,27 +61,28 @@ export class Peer {
     this.bulk = new Link({ channel: 'bulk', fallback: this.consensus, ...parts });
   }
 
-  /** The addresses by whose hosts a certificate may name this peer. */
+  /** The addresses of this peer. A certificate for the host of one of them is accepted as the peer's. */
   get addresses(): string[] {
     const { otherAddress } = this.#parts;
     return otherAddress === undefined ? [this.#address] : [this.#address, otherAddress];
   }
 
-  /** Where to dial for this link. */
+  /** Returns the address that this link should dial next. */
   addressFor(link: Link): string {
     return link.triesOther ? (this.#parts.otherAddress ?? this.#address) : this.#address;
   }
 
   /**
-   * Judges who answered a dial to `address`. That may be out of date, and a node of another cluster may have it by now.
-   * If that node were let in, the peer itself would be refused as a second process. A peer that has moved and lost its
-   * disk is refused, too, but it may dial.
+   * Judges the node that answered a dial to `address`. That address may be out of date, and belong to a node of another
+   * cluster by now. If that node were let in, the real peer would be refused as a second process. A peer that has both
+   * moved and lost its disk is refused here too, but it can still dial this node.
    */
   judgeDialled(hello: Hello, address: string): Refusal | undefined {
     if (!isSameAddress(address, this.#address) && this.#parts.hasOtherDisk(hello)) {
       return { code: 'wrongNode', reason: `another node ${this.nodeId} answers at ${address}` };
     }
-    // A peer that sends a greeting learns from the handshake whether its disk is a restored copy, and then refuses by itself.
+    // Check for a restored copy here only if the peer sends no greeting. A peer that sends one learns from the
+    // handshake whether its disk is a restored copy, and then refuses by itself.
     return hello.greeting === undefined ? this.restoredCopy(hello) : undefined;
   }
 
@@ -119,9 +124,9 @@ export class Peer {
   }
 
   /**
-   * Dials anew if the peer has fallen silent. The bulk connection alone proves nothing by its silence: a ping may wait
-   * behind a large transfer. It counts if it has not been heard since the consensus connection was silent, even if that
-   * is replaced by now.
+   * Dials anew if the peer has fallen silent. Silence on the bulk connection alone proves nothing, since a ping may
+   * wait behind a large transfer. So the bulk connection is replaced only if nothing has arrived on it since the
+   * consensus connection was last found silent, even if that connection has been replaced by now.
    */
   redialIfSilent(nowMs: number): void {
     const { consensus, bulk } = this;
@@ -137,8 +142,8 @@ export class Peer {
   }
 
   /**
-   * Decides whether to admit a peer that has proved its hello. `replaces` is that of the dialler's hello, and `rank`
-   * that of the node's verdict.
+   * Decides whether to admit a peer that has proved its hello. `replaces` comes from the dialler's hello. `rank` comes
+   * from the node's verdict, and a disk with a higher rank displaces one with a lower rank.
    */
   admit(hello: Hello, dialledBySelf: boolean, replaces: string | undefined, rank = 0): Refusal | undefined {
     const others = this.links.flatMap(({ active }) =>
@@ -156,22 +161,24 @@ export class Peer {
     this.#closeSilent(rivals);
     const link = this[hello.channel];
     if (link.wants(dialledBySelf, replaces)) return undefined;
-    // The peer dials although it seems to be connected. Perhaps it lost that connection, and this side has not noticed
-    // yet.
+    // Probe the existing connection, since the peer dials although it seems to be connected. It may have lost that
+    // connection without this side noticing.
     if (link.active) this.#probe([link.active]);
     return duplicate;
   }
 
   /**
-   * `others` are the connections of another process. They may be left from before a restart, if the network lost their
-   * end. So the newcomer is a second process only if the first one answers a ping. Until that is known, it is turned
-   * away as a duplicate, after which a node of any release soon dials again.
+   * Refuses a new process while another process is connected as the same peer. `others` are the connections of that
+   * other process. They may be left over from before a restart, if the network lost their closing. So the newcomer
+   * counts as a second process only if the first one answers a ping. Until that is known, it is turned away as a
+   * duplicate, after which a node of any release soon dials again.
    */
   #secondProcess({ session: runId }: Hello, others: readonly Connection[]): Refusal | undefined {
     const nowMs = this.#parts.clock.monotonicMs();
     const living = others.find((connection) => !connection.isSilent(nowMs));
     if (!living) return undefined;
-    // One probe at a time: a connection ends if too many of its pongs wait behind a large transfer.
+    // Run only one probe at a time, because a connection is closed if too many of its pongs wait behind a large
+    // transfer.
     if (this.#probedFor !== runId) {
       this.#probedFor = runId;
       this.#probe(others, (isAlive) => this.#probed(runId, isAlive));
@@ -196,16 +203,17 @@ export class Peer {
       const reason = `boot ${boot} of this disk is older than boot ${seen.boot}: a restored copy?`;
       return { code: 'boot', reason };
     }
-    // Each process has its own boot number. With the same number, this disk lacks whatever the other process voted.
+    // Refuse another process with the same boot number. Each start increases that number, so this disk is a copy that
+    // lacks the other process's votes.
     if (runId === seen.runId) return undefined;
     return { code: 'boot', reason: `boot ${boot} of this disk was another process: a restored copy?` };
   }
 
   /**
-   * Asks the node, which remembers across restarts how much was on the peer's disk. A dialler also asks before it
-   * proves itself; otherwise an acceptor that it is going to refuse would be up for a moment. A process that was
-   * admitted before is not checked again: its heartbeats may have reported more commits than a hello that is still on
-   * its way.
+   * Refuses a peer whose disk is a restored copy. It asks the node, which remembers across restarts how much was on the
+   * peer's disk. A dialler also calls this before it proves itself. Otherwise an acceptor that it is going to refuse
+   * would see the connection as up for a moment. A process that was admitted before is not checked again, since its
+   * heartbeats may have reported more commits than a hello that is still on its way.
    */
   restoredCopy(hello: Hello): Refusal | undefined {
     if (this.#boots.get(hello.storageId)?.runId === hello.session) return undefined;
@@ -221,7 +229,9 @@ export class Peer {
       this.#boots.delete(oldest);
   }
 
-  /** Closes the connections of one process unless it soon answers on one of them. */
+  /**
+   * Pings the connections of one process, and closes them unless the process answers on one of them within `probeMs`.
+   */
   #probe(connections: readonly Connection[], then?: (isAlive: boolean) => void): void {
     const { clock, tuning } = this.#parts;
     const heard = (connection: Connection): number => connection.heard(clock.monotonicMs());

@@ -1,6 +1,7 @@
 /**
- * The `DiscoveryNetwork` of a transport. A question has a connection of its own, under another path than a peer's. After
- * the usual handshake, each side sends one frame. A node without `discover` does not know that path, and says so.
+ * The `DiscoveryNetwork` of a transport, over which nodes with `discover` ask each other questions before they are
+ * peers. Each question has its own connection, under a different URL path than connections between peers. After the
+ * usual handshake, each side sends one frame. A node without `discover` answers that it does not serve that path.
  */
 
 import { randomBytes, X509Certificate } from 'node:crypto';
@@ -20,7 +21,7 @@ import type { Mismatch } from './secrets/psk.ts';
 import { questionPath } from './socket-options.ts';
 import { certified, hasOwnUri, namesNode, whyNoNode } from './tls.ts';
 
-/** What the questions share with the peers. */
+/** The parts of the transport that discovery shares with the connections between peers. */
 export interface QuestionParts {
   readonly options: TransportOptions;
   readonly tuning: TransportTuning;
@@ -33,16 +34,19 @@ export interface QuestionParts {
   readonly onHandshakeFailed: ConnectionOwner['onClosed'];
 }
 
-/** The other side does not have the credential that was tried. */
+/** The result of an attempt in which the other side did not have the credential that was tried. */
 interface Unfit {
   readonly failure: Mismatch | 'auth';
   readonly reason: string;
 }
 
 const messageBytesMax = 64 * 1024;
-/** More than `discover` may give. */
+/** How many addresses `#asked` remembers. It is more than the option `discover` may yield. */
 const askedMax = 1_024;
-/** The hello of a question names no node, so it tells a stranger nothing. Its `kind` keeps it from passing for a peer's. */
+/**
+ * The placeholder identity in the hello of a question. It names no real node, so it tells a stranger nothing. Its
+ * `kind` keeps it from being taken for the hello of a peer.
+ */
 const noId = '0'.repeat(32);
 const nobody = { kind: 'discovery', nodeId: 1, storageId: noId, boot: 1, commits: 0, session: noId } as const;
 
@@ -57,11 +61,20 @@ export class Questions implements DiscoveryNetwork {
   /** For each exchange under way, the function that ends it. Oldest first. */
   readonly #incoming = new Set<() => void>();
   readonly #outgoing = new Set<() => void>();
-  /** The addresses that this node has asked, the latest last. A certificate for one of their hosts is a node's. */
+  /**
+   * The addresses that this node has asked, the latest last. A certificate for one of their hosts is accepted as a
+   * node's certificate.
+   */
   readonly #asked = new Set<string>();
-  /** By host. The system cannot cancel a lookup, so repeats would pile up in libuv's thread pool. */
+  /**
+   * The DNS lookups under way, by host. They are shared, because the system cannot cancel a lookup, and repeats would
+   * pile up in libuv's thread pool.
+   */
   readonly #lookups = new Map<string, Promise<string[]>>();
-  /** Kept for one turn, in which all discovered addresses are checked. A host of containers has hundreds of interfaces. */
+  /**
+   * This computer's IP addresses, cached for the one turn in which all discovered addresses are checked. Listing them
+   * is slow on a container host with hundreds of interfaces.
+   */
   #ownIps: readonly string[] | undefined;
   #answer: (question: string) => string = () => '';
   #isClosed = false;
@@ -102,7 +115,10 @@ export class Questions implements DiscoveryNetwork {
     }
   }
 
-  /** An exchange counts as a handshake until it is over. One too many ends the oldest. */
+  /**
+   * Answers a question on an incoming connection. At most `handshakesMax` such exchanges run at once, and a further one
+   * ends the oldest.
+   */
   accept(ws: WebSocket, socket: Socket, credential: Credential): void {
     const { tuning, clock, onTurnedAway, onHandshakeFailed } = this.#parts;
     const connection = this.#connection(ws, socket, credential, undefined, {
@@ -187,7 +203,10 @@ export class Questions implements DiscoveryNetwork {
     }).finally(() => end());
   }
 
-  /** @param dialled undefined on the side that answers */
+  /**
+   * Creates the connection for one question. `dialled` is the address that this side has dialled, or undefined on the
+   * side that answers.
+   */
   #connection(
     ws: WebSocket,
     socket: Socket,
@@ -212,7 +231,8 @@ export class Questions implements DiscoveryNetwork {
       judge: (peer) => {
         if (peer.channel !== 'consensus')
           return { code: 'badHandshake', reason: 'a question has no bulk channel' };
-        // The certificate is judged here and not by TLS, so that a node without `discover` is recognized with any.
+        // Check the names in the certificate here and not during TLS, so that a node without `discover` is recognized
+        // whatever its certificate names.
         const reason = whyNoNode(certified(socket, credential), [
           ...this.#options.shared,
           ...(dialled === undefined ? this.#asked : [dialled]),
@@ -232,7 +252,11 @@ export class Questions implements DiscoveryNetwork {
     });
   }
 
-  /** A node with data may have a host name on record that is not known here. @throws GaiosError INVALID_OPTIONS */
+  /**
+   * Checks that this node's certificate can identify it at this address. A node that already has an id passes with any
+   * host names, since its host on record may not be known here.
+   * @throws GaiosError INVALID_OPTIONS
+   */
   #checkCertificate(address: string): void {
     const { cert } = this.#parts.credentials.tls ?? {};
     if (cert === undefined) return;

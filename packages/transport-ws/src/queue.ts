@@ -8,7 +8,7 @@ export interface QueueBounds {
   readonly payloadsMax: number;
 }
 
-/** With fewer removed entries, the array is not compacted. */
+/** The array is compacted only once at least this many entries were removed from its front. */
 const compactFrom = 64;
 
 export class SendQueue {
@@ -37,7 +37,10 @@ export class SendQueue {
     return this.#items[this.#head];
   }
 
-  /** Returns false if the payload was dropped. An empty queue accepts any, so that large ones can be sent at all. */
+  /**
+   * Appends a payload, and returns false if it was dropped. An empty queue accepts a payload of any size, so that large
+   * payloads can be sent at all.
+   */
   push(payload: Uint8Array): boolean {
     while (this.length > 0 && !this.#fits(payload)) {
       this.dropped++;

@@ -1,9 +1,11 @@
 /**
- * Replaces the connections that were made with earlier TLS material. TLS checks certificates only in its handshake, so
- * a peer would otherwise never see a renewed certificate, and an authority that was dropped would stay in force.
+ * Replaces the connections that were made with earlier certificates. TLS checks certificates only in its handshake. So
+ * a peer would otherwise never see a renewed certificate, and an authority that was removed from `ca` would stay in
+ * force.
  *
- * The new connection is made before the old one is closed. If it cannot be made, the old one stays, since a bad renewal
- * must not become an outage. Only if an authority was dropped is it closed all the same.
+ * The new connection is made before the old one is closed. If it cannot be made, the old connection stays, since a bad
+ * renewal must not cause an outage. The exception is the removal of an authority, after which the old connection is
+ * closed in any case.
  */
 
 import type { Connection } from './connection.ts';
@@ -13,7 +15,7 @@ import type { TransportTls, TransportTuning } from './options.ts';
 interface Made {
   readonly tls: TransportTls;
   redialledMs: number;
-  /** When it was first found to rely on an authority that may have been dropped. */
+  /** When the connection was first found to rely on an authority that may have been removed. */
   distrustedMs?: number;
 }
 
@@ -33,14 +35,15 @@ export class Renewals {
     return (this.#made.get(connection)?.tls ?? current) !== current;
   }
 
-  /** To be called at short intervals. */
+  /** Replaces the link's connection if it was made with earlier certificates. Call this at short intervals. */
   sweep(link: Link, current: TransportTls, nowMs: number): void {
     const { active } = link;
     const made = active && this.#made.get(active);
     if (!made || made.tls === current || nowMs - made.redialledMs < this.#tuning.backoffMaxMs) return;
     if (dropsAuthority(made.tls, current)) made.distrustedMs ??= nowMs;
     if (nowMs - (made.distrustedMs ?? nowMs) >= this.#tuning.handshakeTimeoutMs) {
-      // Not a refusal, so that the peer dials again at once. That handshake decides.
+      // Close with a code that is not a refusal, so that the peer dials again at once. The new handshake decides
+      // whether the peer is still trusted.
       active.close('goingAway', 'the authorities have changed');
       return;
     }

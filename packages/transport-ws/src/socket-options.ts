@@ -6,9 +6,12 @@ import { transportOptionRows, type TransportTuning } from './options.ts';
 export const upgradePath = '/gaios';
 export const questionPath = '/gaios/discovery';
 
-/** The header and body of a large frame. */
+/** The most WebSocket fragments in one message. A large frame is sent as two, its header and its body. */
 const fragmentsMax = 2;
-/** Limit for the reads of a socket that make up one frame. Even the smallest reads allow the largest frames. */
+/**
+ * The most socket reads that may be buffered for one frame. It is high enough for the largest frames, even if they
+ * arrive in the smallest reads.
+ */
 const bufferedReadsMax = 64 * 1024;
 const pendingPongsMax = 16;
 /** How long the peer may take to answer a close frame, ms. */

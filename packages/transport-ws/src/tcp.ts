@@ -1,7 +1,7 @@
 /**
- * Opens a TCP connection. The kernel repeats a lost SYN only after a second or more, so an outage would be felt for that
- * much longer than it lasts. So a second attempt runs beside the first and is renewed at short intervals. The first is
- * kept, for links whose round trip is longer than the interval.
+ * Opens a TCP connection. The kernel resends a lost SYN only after a second or more, which would prolong every outage
+ * by that time. So a second attempt runs beside the first, and is restarted at short intervals. The first attempt is
+ * kept, for links whose round trip is longer than that interval.
  */
 
 import type { LookupAddress } from 'node:dns';
@@ -19,13 +19,17 @@ export interface TcpParts {
   readonly onError: (error: NodeJS.ErrnoException) => void;
 }
 
-/** Returns a function that silently gives up. It has no effect after `onConnect` or `onError`. */
+/**
+ * Starts to connect, and returns a function that cancels silently. That function has no effect after `onConnect` or
+ * `onError`.
+ */
 export function connectTcp(parts: TcpParts): () => void {
   const { target, addresses, retryMs, clock } = parts;
   const attempts = new Set<Socket>();
   const lookup: LookupFunction = (_host, { all }, callback) => {
     const { address, family } = addresses[0]!;
-    // An error that `connect` meets at once must not be emitted before its caller has added a listener.
+    // Answer asynchronously, so that an immediate error of `connect` is not emitted before its caller has added a
+    // listener.
     setImmediate(() => (all ? callback(null, [...addresses]) : callback(null, address, family)));
   };
   const giveUp = (): void => {

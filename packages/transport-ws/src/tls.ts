@@ -1,4 +1,7 @@
-/** Mutual TLS, and which node a certificate stands for. That check replaces the usual one of the host name. */
+/**
+ * Sets up mutual TLS, and decides which node a certificate identifies. That check replaces the usual check of the host
+ * name.
+ */
 
 import { X509Certificate } from 'node:crypto';
 import { TLSSocket, type ConnectionOptions, type PeerCertificate } from 'node:tls';
@@ -15,7 +18,10 @@ export interface NodeOnRecord {
 const nodeUri = /^URI:gaios:\/\/node\/([1-9]\d{0,4})$/;
 const versions = { minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' } as const;
 
-/** Options for dialling `node`. Without one, the caller has to judge the names in the certificate. */
+/**
+ * Returns the TLS options for dialling `node`. If `node` is undefined, the caller has to check the names in the
+ * certificate.
+ */
 export function clientTls(
   { ca, cert, key }: TransportTls,
   node: NodeOnRecord | undefined,
@@ -30,8 +36,9 @@ export function clientTls(
 }
 
 /**
- * A certificate with a `gaios://` URI stands for what its URIs say, wherever that node is. Any other stands for the
- * nodes whose host it has as a DNS name or IP address. A wildcard does not count, since it cannot tell nodes apart.
+ * Whether a certificate identifies this node. A certificate with a `gaios://` URI identifies the nodes in its URIs, at
+ * any address. Any other certificate identifies the nodes whose host it lists as a DNS name or IP address. A wildcard
+ * does not count, since it cannot tell nodes apart.
  */
 export function namesNode(certificate: X509Certificate, { nodeId, addresses }: NodeOnRecord): boolean {
   if (hasOwnUri(certificate)) return nodesNamed(certificate.subjectAltName).includes(nodeId);
@@ -41,12 +48,18 @@ export function namesNode(certificate: X509Certificate, { nodeId, addresses }: N
   });
 }
 
-/** The socket, if its other end must show a certificate. Every TLS socket must, unless a pre-shared key has authenticated it. */
+/**
+ * Returns the socket if its other end must show a certificate, and undefined if a pre-shared key has authenticated it
+ * instead.
+ */
 export function certified(socket: Socket, { psk }: Credential): TLSSocket | undefined {
   return psk === undefined ? (socket as TLSSocket) : undefined;
 }
 
-/** Why the peer's certificate is not that of any node: it has neither a node's URI, nor the host of one of these addresses. */
+/**
+ * Returns why the peer's certificate identifies no node at all. Returns undefined if it has a node's URI or the host of
+ * one of these addresses, or if no certificate is needed.
+ */
 export function whyNoNode(socket: TLSSocket | undefined, addresses: readonly string[]): string | undefined {
   if (socket === undefined) return undefined;
   const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
@@ -58,8 +71,9 @@ export function whyNoNode(socket: TLSSocket | undefined, addresses: readonly str
 }
 
 /**
- * Why the peer's certificate is not that of `node`; undefined if it is, or if the connection needs no certificate.
- * @param isOnRecord whether the node has an address on record
+ * Returns why the peer's certificate does not identify `node`. Returns undefined if it does, or if the connection needs
+ * no certificate.
+ * @param isOnRecord whether this side knows an address of that node
  */
 export function whyNotNode(
   socket: TLSSocket | undefined,
@@ -70,7 +84,8 @@ export function whyNotNode(
   const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
   if (raw === undefined) return 'there is no valid certificate';
   const certificate = new X509Certificate(raw);
-  // Host names say nothing about a node that has no address on record. The caller refuses it as unknown.
+  // Skip the check of host names for a node whose address is not known, since there is nothing to compare them with.
+  // The caller refuses that node as unknown.
   if (!isOnRecord && !hasOwnUri(certificate)) return undefined;
   return namesNode(certificate, node) ? undefined : notNamed(certificate, node);
 }
@@ -84,7 +99,10 @@ export function hasOwnUri({ subjectAltName = '' }: X509Certificate): boolean {
   return /(^|, )URI:"?gaios:/i.test(subjectAltName);
 }
 
-/** Certificates have neither the final dot of an absolute name, nor the interface of a link-local address. */
+/**
+ * Returns the host of an address as a certificate spells it: without the final dot of an absolute name, and without the
+ * interface of a link-local address.
+ */
 function hostOf(address: string): string {
   return (parseAddress(address)?.host ?? '').replace(/\.$|%.*/, '');
 }
@@ -96,7 +114,10 @@ export function certificateExpiresMs(socket: Socket): number | undefined {
   return Number.isNaN(expiresMs) ? undefined : expiresMs;
 }
 
-/** Node quotes names that contain commas. These are never ours, and splitting them could produce one that looks so. */
+/**
+ * Returns the node ids in a certificate's `gaios://node/` URIs. Node.js quotes names that contain commas. Such names
+ * are never node URIs, and are kept whole, because splitting them could produce a part that looks like one.
+ */
 export function nodesNamed(subjectAltName: string | undefined): number[] {
   const names = subjectAltName?.match(/(?:[^,"]|"(?:[^"\\]|\\.)*")+/g) ?? [];
   return names.flatMap((name) => {
@@ -105,13 +126,16 @@ export function nodesNamed(subjectAltName: string | undefined): number[] {
   });
 }
 
-/** Failures of the protocol, which retrying cannot fix; by the codes of OpenSSL and Node. */
+/** Whether an error code of OpenSSL or Node.js means a failure of TLS itself, which retrying cannot fix. */
 export function isTlsFailure(code: string): boolean {
   return /^(ERR_SSL_|ERR_TLS_|EPROTO$)/.test(code);
 }
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
-/** OpenSSL's X509_CERT_AUX, in DER: trusted for `serverAuth` and `clientAuth`. */
+/**
+ * The suffix that marks a certificate as trusted for `serverAuth` and `clientAuth`. It is OpenSSL's X509_CERT_AUX, in
+ * DER.
+ */
 const TRUST = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
 /**
@@ -133,7 +157,10 @@ export function trustAnchors(ca: string | Buffer): string {
   });
 }
 
-/** What is no certificate is left for OpenSSL to refuse. */
+/**
+ * Parses a certificate, or returns undefined if the text is invalid. Such text is passed on unchanged, for OpenSSL to
+ * refuse.
+ */
 function parsed(pem: string): X509Certificate | undefined {
   try {
     return new X509Certificate(pem);

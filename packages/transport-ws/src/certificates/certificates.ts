@@ -14,7 +14,10 @@ import { whyTlsRefuses } from './self-test.ts';
 import type { TlsFiles, TlsOptions } from './types.ts';
 
 const DAY_MS = 86_400_000;
-/** The warning begins this long before the end, or with the last quarter of a shorter life; tools renew before that. */
+/**
+ * The node warns this long before a certificate expires. For a short-lived certificate, it warns only in the last
+ * quarter of its life. Renewal tools act earlier than that.
+ */
 const WARN_MS = 30 * DAY_MS;
 const WARN_SHARE = 1 / 4;
 const CHECK_EVERY_MS = 60_000;
@@ -48,13 +51,16 @@ export class OwnCertificate {
   #warnedMs = new Map<string, number>();
   #timer: Timer | undefined;
 
-  /** @throws GaiosError INVALID_OPTIONS if it cannot be read or used, has expired, or does not name the node */
+  /**
+   * Reads and checks the certificate. @throws GaiosError INVALID_OPTIONS if it cannot be read or used, has expired, or
+   * does not name the node
+   */
   constructor(
     tls: TlsOptions | TlsFiles,
     { nodeId, nodes, secret, ports }: CertificateOptions,
     clock: Clock,
   ) {
-    // With a transport of the user, no peer sees the certificate.
+    // If the user supplies a transport, no peer sees this certificate.
     this.#isShownToPeers = ports?.transport === undefined;
     // With `discover` there are no `nodes`, and the transport checks the names when it knows its address.
     this.#node = this.#isShownToPeers ? nodes?.find((node) => node.nodeId === nodeId) : undefined;
@@ -68,12 +74,15 @@ export class OwnCertificate {
     return this.#reloader;
   }
 
-  /** When the first certificate of the chain expires, ms since 1970. */
+  /** The earliest time at which any certificate of the chain expires, ms since 1970. */
   get expiresMs(): number {
     return Math.min(...this.#chain.certificates.map(endOf));
   }
 
-  /** For people. What is listed here does not prevent a start: the peers may have other clocks and authorities. */
+  /**
+   * The warnings about the certificate for the operator. They do not prevent a start, since the peers may have other
+   * clocks and authorities.
+   */
   get notices(): string[] {
     const { notice } = this.#reloader;
     return notice === undefined ? this.#warnings : [...this.#warnings, notice];
@@ -83,7 +92,7 @@ export class OwnCertificate {
     return this.#reloader.gauges('peers');
   }
 
-  /** Follows the files. Logs each warning when it appears, and again every day. */
+  /** Starts to watch the certificate files for changes. Logs each warning when it appears, and again every day. */
   watch(log: Log): void {
     this.#reloader.watch(log);
     this.#warn(log);
@@ -143,7 +152,10 @@ export class OwnCertificate {
     return chain;
   }
 
-  /** Stricter than the start, since there is something to fall back on: a renewal must not bring a new doubt. */
+  /**
+   * Accepts a renewed certificate, or throws if peers might refuse it for a reason that the current one does not have.
+   * This is stricter than at the start, since the node can keep the current certificate.
+   */
   async #renew(next: TlsOptions): Promise<void> {
     const chain = await this.#tried(next, this.#checked(next));
     const known = this.#doubts(this.#chain);
@@ -152,13 +164,16 @@ export class OwnCertificate {
     this.#chain = chain;
   }
 
-  /** A known doubt says more than OpenSSL does, and may pass with time. */
+  /**
+   * Runs a TLS handshake with the certificate as a self-test, and adds any refusal to the chain. The test is skipped if
+   * `#doubts` already knows a problem, which is described better than OpenSSL would, and may go away with time.
+   */
   async #tried(tls: TlsOptions, chain = this.#chain): Promise<Chain> {
     if (!this.#isShownToPeers || this.#doubts(chain).length > 0) return chain;
     return { ...chain, refusal: await whyTlsRefuses(tls) };
   }
 
-  /** Why peers will probably refuse the certificate. */
+  /** Returns the reasons why peers will probably refuse the certificate. */
   #doubts({ certificates, isTrusted, refusal }: Chain): string[] {
     const lines = certificates.flatMap((each, at) => {
       const startMs = parseDate(each.validFrom);
@@ -170,7 +185,7 @@ export class OwnCertificate {
       lines.push(
         'the certificate of this node is not signed by `tls.ca`: peers with the same `ca` refuse it',
       );
-    // Despite its name, this is the extended key usage. A certificate without one may be used for anything.
+    // Despite its name, `keyUsage` is the extended key usage. A certificate without one may be used for anything.
     const usages = certificates[0].keyUsage ?? USAGES;
     if (this.#isShownToPeers && !USAGES.every((usage) => usages.includes(usage)))
       lines.push(
@@ -188,7 +203,7 @@ export class OwnCertificate {
   }
 }
 
-/** @param at its position in the chain */
+/** Names a certificate for a message. `at` is its position in the chain. */
 const nameOf = ({ subject }: X509Certificate, at: number): string =>
   at === 0 ? 'the certificate of this node' : `the certificate of the authority ${JSON.stringify(subject)}`;
 
@@ -202,7 +217,10 @@ const chainOf = (tls: TlsOptions): Chain => {
   return { certificates, isTrusted };
 };
 
-/** An authority that was renewed may be there twice. The later one counts. */
+/**
+ * Returns the chain of a certificate's issuers among `others`. A renewed authority may be listed twice, and then the
+ * certificate that expires later is used.
+ */
 const issuersOf = (certificate: X509Certificate, others: readonly X509Certificate[]): X509Certificate[] => {
   const hasIssued = (issuer: X509Certificate): boolean =>
     certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);

@@ -7,7 +7,7 @@ import type { TlsOptions } from './types.ts';
 
 const CERTIFICATE = /-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]+-----END \1-----/g;
 
-/** @throws GaiosError INVALID_OPTIONS */
+/** Parses all certificates in one field of the option `tls`. @throws GaiosError INVALID_OPTIONS */
 export const certificatesOf = (
   tls: TlsOptions,
   field: 'ca' | 'cert',
@@ -22,14 +22,17 @@ export const certificatesOf = (
     return [read(first), ...others.map(read)];
   });
 
-/** @throws GaiosError INVALID_OPTIONS */
+/**
+ * Checks that the certificates and the key can be parsed, and that the key fits the certificate. @throws GaiosError
+ * INVALID_OPTIONS
+ */
 export const checkUsable = (tls: TlsOptions): void => {
   certificatesOf(tls, 'ca');
   const [own, ...others] = certificatesOf(tls, 'cert');
   attempt('key', 'cannot be used', () => {
     if (tls.key.includes('ENCRYPTED')) throw new Error('it has a passphrase');
     const key = privateKeyIn(tls.key.toString());
-    // OpenSSL itself compares them only if they are of the same type.
+    // Check here that the key fits the certificate. OpenSSL compares the two only if their keys are of the same type.
     if (own.checkPrivateKey(key)) return;
     if (others.some((each) => each.checkPrivateKey(key)))
       throw new Error('its certificate must come first in the chain, before those of the authorities');
@@ -46,7 +49,10 @@ const privateKeyIn = (text: string): KeyObject => {
   );
 };
 
-/** A variable often loses the line breaks of a PEM text, and OpenSSL then only calls the text unsupported. */
+/**
+ * Runs a parser, and gives a clearer error if the PEM text has lost its line breaks. That often happens in an
+ * environment variable, and OpenSSL then only calls the text unsupported.
+ */
 const parse = <T>(pem: string, call: () => T): T => {
   try {
     return call();

@@ -1,4 +1,7 @@
-/** Lets a node's TLS material shake hands with itself, in memory. OpenSSL has many more rules than this package could check. */
+/**
+ * Tests a node's certificate and key with a TLS handshake against itself, in memory. OpenSSL has many more rules than
+ * this package could check on its own.
+ */
 
 import stream from 'node:stream';
 import { connect, createServer } from 'node:tls';

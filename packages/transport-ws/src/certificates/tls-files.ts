@@ -1,6 +1,7 @@
 /**
- * Reads the option `tls`, and follows its files. They are polled by content: events of the file system miss the symbolic
- * links that Kubernetes swaps, and times of modification miss a copy that keeps them.
+ * Reads the option `tls`, and reloads its files when they change. It polls the files and compares their contents. File
+ * system events would miss the symbolic links that Kubernetes swaps, and modification times would miss a copy that
+ * preserves them.
  */
 
 import { readFileSync } from 'node:fs';
@@ -17,7 +18,7 @@ const FIELDS = ['ca', 'cert', 'key'] as const;
 
 type Paths = Readonly<Record<keyof TlsOptions, string>>;
 export type Log = (level: 'info' | 'warn', message: string) => void;
-/** The present value of the gauge, in the form in which the engine reads its own. */
+/** One reading of the gauge for failed reloads, in the same form as the engine's own gauges. */
 export type Reading = readonly [
   name: 'gaios_certificate_reload_failing',
   value: number,
@@ -37,8 +38,9 @@ export class TlsReloader implements TlsSource {
   #isStopped = false;
 
   /**
-   * @param check throws if new material, though usable, is not to replace the current one
-   * @throws GaiosError INVALID_OPTIONS if the material cannot be read or used
+   * @param check is called with reloaded certificates that are usable, and throws if they must not replace the current
+   * ones
+   * @throws GaiosError INVALID_OPTIONS if the certificates or the key cannot be read or used
    */
   constructor(
     tls: TlsOptions | TlsFiles,
@@ -65,7 +67,9 @@ export class TlsReloader implements TlsSource {
     return this.#paths !== undefined;
   }
 
-  /** Why the files are not what is in use, for as long as that is so. */
+  /**
+   * The message that says why the files on disk could not be reloaded. Undefined while the files are the ones in use.
+   */
   get notice(): string | undefined {
     return this.#notice;
   }
@@ -94,7 +98,8 @@ export class TlsReloader implements TlsSource {
   async #poll(paths: Paths, log: Log): Promise<void> {
     const found = await readAll(paths).catch((error: Error) => error);
     if (this.#isStopped) return;
-    // Only what two polls agree on counts. A bundle that is half written can look whole, and lack an authority.
+    // Act only if two polls in a row find the same contents. A half-written bundle can look valid, but lack an
+    // authority.
     if (isSame(found, this.#seen)) await this.#consider(found, log);
     this.#seen = found;
     this.watch(log);
@@ -145,7 +150,7 @@ const readAtStart = (field: keyof TlsOptions, path: string): Buffer => {
   }
 };
 
-/** Not synchronous, since a network file system that hangs must not stop the node. */
+/** Reads the three files asynchronously, since a network file system that hangs must not block the node. */
 const readAll = async ({ ca, cert, key }: Paths): Promise<TlsOptions> => ({
   ca: cleanPem(await readFile(ca)),
   cert: cleanPem(await readFile(cert)),

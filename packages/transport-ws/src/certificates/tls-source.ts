@@ -4,6 +4,6 @@ import type { TlsOptions } from './types.ts';
 
 export interface TlsSource {
   readonly current: TlsOptions;
-  /** The listener gets only material that has been checked. */
+  /** Registers a listener for renewed certificates. It is called only with certificates that have passed the checks. */
   onChange(listener: (tls: TlsOptions) => void): void;
 }

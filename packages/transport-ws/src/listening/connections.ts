@@ -1,7 +1,7 @@
 /**
- * The connections of one port. A connection is idle unless the port keeps it, which a port does only for a client that it
- * has let in. Idle connections make way for new ones, so clients that just hold on to connections keep nobody out.
- * Each port decides how many it allows.
+ * The open connections of one port. A connection counts as idle unless the port has called `keep`, which it does only
+ * for a client that it has let in. Idle connections are closed to make room for new ones, so clients that just hold
+ * connections open cannot lock others out. Each port decides how many connections it allows.
  */
 
 import type { Socket } from 'node:net';
@@ -14,13 +14,13 @@ export interface OpenConnection<State> {
   readonly socket: Socket;
   /** What the port remembers about the connection. */
   state: State;
-  /** Forgets the connection, and leaves it open. */
+  /** Removes the connection from the table, without closing it. */
   readonly remove: () => void;
 }
 
 export class Connections<State = void> {
   readonly #all = new Map<Key, OpenConnection<State>>();
-  /** The oldest first. */
+  /** The idle connections, oldest first. */
   readonly #idle = new Set<OpenConnection<State>>();
   readonly #onRemove: ((connection: OpenConnection<State>) => void) | undefined;
 
@@ -40,10 +40,11 @@ export class Connections<State = void> {
     return this.#all.get(keyOf(socket));
   }
 
-  /** The connection is idle at first, and is removed when it closes. */
+  /** Adds a connection. It is idle at first, and is removed when it closes. */
   add(socket: Socket, state: State): void {
     const key = keyOf(socket);
-    // The system has given the same two ends to a new connection, so the old one is dead.
+    // Close any old connection with the same addresses and port. The system has reused them, so the old connection is
+    // dead.
     this.#destroy(this.#all.get(key));
     const remove = (): void => {
       if (this.#all.get(key) !== connection) return;
@@ -58,7 +59,7 @@ export class Connections<State = void> {
     socket.on('close', remove);
   }
 
-  /** The connection does not make way until `release`. */
+  /** Protects a connection from `evict`, until `release` is called. */
   keep(connection: OpenConnection<State>): void {
     this.#idle.delete(connection);
   }
@@ -67,7 +68,7 @@ export class Connections<State = void> {
     if (this.#all.get(connection.key) === connection) this.#idle.add(connection);
   }
 
-  /** Closes the connection that has been idle longest. False: no connection is idle. */
+  /** Closes the connection that has been idle longest. Returns false if no connection is idle. */
   evict(): boolean {
     const [oldest] = this.#idle;
     this.#destroy(oldest);
@@ -84,12 +85,13 @@ export class Connections<State = void> {
   }
 }
 
-/** Only a cache, since each request looks up its socket several times. */
+/** Caches the results of `keyOf`, since each request looks up its socket several times. */
 const keys = new WeakMap<Socket, string>();
 
 /**
- * The two ends, which a TLS socket shares with the socket below it. A Unix socket has no addresses, and stands for itself.
- * So does each stream of HTTP/2, which poses as a socket.
+ * Returns the key under which a socket's connection is stored. The key is made of the addresses of both ends, which a
+ * TLS socket shares with the TCP socket below it. A Unix socket has no addresses, so it is its own key. The same holds
+ * for an HTTP/2 stream, which poses as a socket.
  */
 const keyOf = (socket: Socket): Key => {
   const known = keys.get(socket);

@@ -1,6 +1,6 @@
 /**
- * The server of a port: it binds the address, speaks TLS, and takes renewed certificates. The ports for peers, operators and
- * clients each give it their own access rule, and bound their connections with `Connections`.
+ * The server behind a port. It binds the address, speaks TLS, and switches to renewed certificates. The ports for
+ * peers, operators and clients each use it with their own access rule, and limit their connections with `Connections`.
  */
 
 import type { Server, ServerOptions } from 'node:http';
@@ -12,16 +12,26 @@ import { pskProtocol, serverPsk, withoutCertificates, type Psk } from '../secret
 import { trustAnchors } from '../tls.ts';
 import { answerPlainHttp } from './plain-http.ts';
 
-// An `import` reads all exports of the module, and `WebSocket` loads undici.
+// Load `node:http` without `import`, which would read all exports of the module. Reading its export `WebSocket` loads
+// undici.
 const { createServer: createHttp } = process.getBuiltinModule('node:http');
 
-/** Who gets as far as a request. Without `tls` and `keys`, the port speaks only plain HTTP. */
+/**
+ * Says what a client must prove before it can send a request. Without `tls` and `keys`, the port speaks only plain
+ * HTTP.
+ */
 export interface AccessRule {
   /** The certificate of the port, and the authority of its clients. */
   readonly tls: TransportTls | undefined;
-  /** With `tls`. After `asked`, the handshake goes through without a valid certificate, and the port must check `authorized`. */
+  /**
+   * Whether clients must show a certificate, if `tls` is set. With `asked`, the handshake succeeds without a valid
+   * certificate, and the port must check `socket.authorized` itself.
+   */
   readonly clientCertificate: 'ignored' | 'asked' | 'required';
-  /** The pre-shared keys. A port that has them also serves plain HTTP, and must check what arrives that way. */
+  /**
+   * Returns the pre-shared keys. A port that has keys also accepts plain HTTP, so it must itself check the requests
+   * that arrive that way.
+   */
   readonly keys?: (() => readonly Psk[]) | undefined;
 }
 
@@ -29,9 +39,12 @@ export interface ListenerOptions extends AccessRule {
   /** The time for the TLS handshake, and then for each request to arrive, ms. */
   readonly timeoutMs: number;
   readonly http?: ServerOptions;
-  /** Gets each TCP socket, before TLS and HTTP. */
+  /** Called with each new TCP socket, before TLS and HTTP begin. */
   readonly onConnection: (socket: Socket) => void;
-  /** `tls`: a client has spoken plain HTTP where it is not served. `accept`: for example, no file descriptor was left. */
+  /**
+   * Called when a connection is turned away. `tls` means that a client has sent plain HTTP to a port that does not
+   * serve it. `accept` means that accepting has failed, for example for lack of file descriptors.
+   */
   readonly onTurnedAway?: (why: 'tls' | 'accept') => void;
 }
 
@@ -49,8 +62,8 @@ export class Listener {
   }
 
   /**
-   * Rejects with the error of Node.js. After that, another address may be tried.
-   * @param options `exclusive`: workers of `node:cluster` do not share the port
+   * Binds the address. Rejects with the error of Node.js, after which another address may be tried.
+   * @param options with `exclusive`, the workers of `node:cluster` do not share the port
    */
   async listen(options: Pick<ListenOptions, 'host' | 'port' | 'exclusive'>): Promise<void> {
     const { server } = this;
@@ -67,12 +80,12 @@ export class Listener {
     server.on('error', () => this.#options.onTurnedAway?.('accept'));
   }
 
-  /** For new connections. @throws Error if the certificate or key cannot be used */
+  /** Sets the certificates that new connections use. @throws Error if the certificate or key cannot be used */
   setTls(tls: TransportTls): void {
     (this.server as HttpsServer).setSecureContext(this.#contextOf(tls));
   }
 
-  /** Resolves when the last connection has closed. */
+  /** Stops listening, and closes the HTTP connections. Resolves when the last connection has closed. */
   close(): Promise<void> {
     return new Promise((resolve) => this.server.close(() => resolve()).closeAllConnections());
   }

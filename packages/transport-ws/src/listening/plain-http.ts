@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
 
 const body = `${JSON.stringify({ error: 'this port speaks TLS, and the request was plain HTTP' })}\n`;
-/** RFC 2817 section 4.2. */
+/** The response to plain HTTP, as RFC 2817 section 4.2 defines it. */
 const answer = [
   'HTTP/1.1 426 Upgrade Required',
   'upgrade: TLS/1.3, HTTP/1.1',
@@ -19,7 +19,10 @@ export interface PlainHttpOptions {
   /** A client that sends nothing for this long is disconnected, ms. */
   readonly timeoutMs: number;
   readonly onPlain: () => void;
-  /** Serve plain HTTP like HTTPS. For browsers and probes, which cannot use a pre-shared key. */
+  /**
+   * Whether to serve plain HTTP like HTTPS, instead of answering 426. This is for browsers and health probes, which
+   * cannot use a pre-shared key.
+   */
   readonly servesPlain: boolean;
 }
 
@@ -34,7 +37,8 @@ export function answerPlainHttp<S extends Server>(server: S, options: PlainHttpO
     socket.once('readable', () => {
       const bytes = socket.read() as Buffer | null;
       if (bytes === null) return destroy();
-      // A request begins with its method, a TLS handshake with the byte 22.
+      // Tell the protocols apart by the first byte. An HTTP request begins with its method, and a TLS handshake with
+      // the byte 22.
       const isPlain = servesPlain ? bytes[0] !== 22 : /[A-Z]/.test(bytes.toString('latin1', 0, 1));
       if (isPlain && !servesPlain) {
         onPlain();
@@ -42,7 +46,7 @@ export function answerPlainHttp<S extends Server>(server: S, options: PlainHttpO
         return;
       }
       socket.setTimeout(0, destroy).unshift(bytes);
-      // An HTTPS server begins to speak HTTP at this event.
+      // Hand a plain socket straight to the server's HTTP layer, which begins its work at the event `secureConnection`.
       if (isPlain) server.emit('secureConnection', socket);
       else for (const listener of startTls) listener.call(server, socket);
     });

@@ -18,13 +18,16 @@ export interface Cookie {
 
 const name = '.gaios-cookie';
 
-/** Services and containers often have no home folder, or a read-only one. */
+/**
+ * The possible paths of the cookie, in the order in which they are tried. The temporary folder is for services and
+ * containers, which often have no home folder, or a read-only one.
+ */
 const places: readonly (() => string)[] = [
   () => join(homedir(), name),
   () => join(tmpdir(), `${name}-${process.geteuid?.() ?? 'user'}`),
 ];
 
-/** Takes the first place that works. @throws GaiosError TRANSPORT_INSECURE */
+/** Reads or creates the cookie at the first of the paths that works. @throws GaiosError TRANSPORT_INSECURE */
 export function openCookie(paths = places): Cookie {
   const problems: string[] = [];
   for (const pathOf of paths) {
@@ -41,7 +44,10 @@ export function openCookie(paths = places): Cookie {
   throw new GaiosError('TRANSPORT_INSECURE', detail);
 }
 
-/** Of several processes that start at once, one wins, and none sees a half-written file. */
+/**
+ * Creates the cookie by writing a draft and linking it into place. If several processes start at once, one wins, and
+ * none sees a half-written file.
+ */
 function create(path: string): void {
   const draft = `${path}.${randomBytes(8).toString('hex')}`;
   try {
@@ -54,13 +60,17 @@ function create(path: string): void {
   }
 }
 
-/** In the temporary folder, another user may have put a file, a link or a pipe in its place. */
+/**
+ * Reads the cookie, and throws unless it belongs to this user and is private. In the temporary folder, another user may
+ * have put a file, a link or a pipe in its place.
+ */
 function read(path: string): Buffer {
   const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
   const file = fs.openSync(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   try {
     const { uid, mode } = fs.fstatSync(file);
-    // Windows has no such modes. Both folders are private there.
+    // Skip these checks on Windows, which has no Unix owners and modes. The home and temporary folders are private
+    // there.
     const user = process.geteuid?.();
     if (user !== undefined && uid !== user) throw new Error(`${path} belongs to another user`);
     if (user !== undefined && (mode & 0o077) !== 0) throw new Error(`${path} is open to other users`);

@@ -12,7 +12,7 @@ import { meansNoTls } from '@gaios/sm-base/internal';
 import { secretBytesMin } from '../options.ts';
 
 export interface Psk {
-  /** Sent in the clear, so that a server with several secrets knows which one is meant. */
+  /** The key's public name. It is sent unencrypted, so that a server with several secrets knows which key is meant. */
   readonly identity: string;
   readonly psk: Buffer;
 }
@@ -25,12 +25,16 @@ export interface Psk {
  */
 export type Mismatch = 'no TLS' | 'no key' | 'certificate';
 
-/** A key of `pskCallback` goes only with SHA-256. A server that has a certificate would prefer a suite with SHA-384. */
+/**
+ * The cipher suite for connections with a key. A key from `pskCallback` works only with SHA-256, and a server that has
+ * a certificate would otherwise prefer a suite with SHA-384.
+ */
 const cipher = 'TLS_AES_128_GCM_SHA256';
 
 /**
- * For both sides of a connection with a key. Node.js takes what is not set here from the options of the process, which
- * are meant for other connections. The suites are the default ones of TLS 1.3, for clients that use a certificate.
+ * The TLS settings for both sides of a connection with a key. They are explicit, because Node.js would otherwise take
+ * them from the options of the process, which are meant for other connections. The suites are the default ones of TLS
+ * 1.3, so that clients with a certificate can connect, too.
  */
 export const pskProtocol = {
   minVersion: 'TLSv1.3',
@@ -39,13 +43,16 @@ export const pskProtocol = {
   ecdhCurve: 'auto',
 } satisfies TlsOptions;
 
-/** The empty `ca` saves loading the public authorities. */
+/** The TLS settings for a side that has no certificate. The empty `ca` saves loading the public authorities. */
 export const withoutCertificates = { ca: [], ...pskProtocol } satisfies TlsOptions;
 
 /** The key that each accepted socket has asked for. It is undefined if this node has no such key. */
 const asked = new WeakMap<Socket, Psk | undefined>();
 
-/** Each port has its own key. White space around a secret does not count, since editors and shells add it. */
+/**
+ * Derives the pre-shared key for one kind of port from a secret. White space around the secret is ignored, since
+ * editors and shells add it.
+ */
 export function pskOf(secret: string | Uint8Array, port: 'peers' | 'admin'): Psk {
   const bytes = Buffer.from(secret);
   const trimmed = trimSecret(bytes);
@@ -61,7 +68,7 @@ export function clientPsk(key: Psk): ConnectionOptions {
     ciphers: cipher,
     pskCallback: () => key,
     rejectUnauthorized: true,
-    // Node asks only if the server has not used the key.
+    // Always fail this check. Node.js calls it only if the server has shown a certificate instead of using the key.
     checkServerIdentity: () => new Error('the server shows a certificate'),
   };
 }
@@ -82,8 +89,9 @@ export function hasOfferedPsk(socket: Socket): boolean {
 }
 
 /**
- * The key that the client of an accepted socket has proved to have. Asking for a key is no proof: with another cipher
- * suite, a server that has a certificate goes on without the key. OpenSSL counts the use of a key as a resumption.
+ * Returns the key that the client of an accepted socket has proved to have. Asking for a key is no proof, because with
+ * another cipher suite, a server that has a certificate goes on without the key. The proof is `isSessionReused`, since
+ * OpenSSL counts the use of a key as a resumed session.
  */
 export function provedPsk(socket: Socket): Psk | undefined {
   const key = asked.get(socket);
@@ -91,7 +99,10 @@ export function provedPsk(socket: Socket): Psk | undefined {
   return key && tls.isSessionReused() && tls.getCipher()?.name === cipher ? key : undefined;
 }
 
-/** For the error of a client's socket, by the words of OpenSSL. Undefined: the error has another cause. */
+/**
+ * Tells from OpenSSL's error message on a client's socket which kind of mismatch it is. Returns undefined if the error
+ * has another cause.
+ */
 export function mismatchOf({ message }: Error, socket: Socket): Mismatch | undefined {
   if (meansNoTls(message)) return 'no TLS';
   if (/alert handshake failure/.test(message)) return 'no key';

@@ -55,8 +55,8 @@ export class Reporter {
         // If there was no handshake, this side did not accept the peer's certificate or address.
         const bySelf = closed?.byPeer !== true;
         this.count('refused', { by: bySelf ? 'self' : 'peer' });
-        // A peer that is connected does not refuse this node, whatever happened to another dial. Nor does a peer whose
-        // address another node has by now.
+        // Do not report a refusal if the peer is connected, whatever happened to another dial. Also do not report it if
+        // it came from another node that has the peer's address by now.
         const byOther = link.active !== undefined || closed?.name === 'wrongNode';
         if (link.channel === 'consensus' && !bySelf && !byOther)
           this.tell((handlers) => handlers.onPeerRefused?.(link.peerId, reason, kindOf(closed?.name)));
@@ -72,10 +72,13 @@ export class Reporter {
     };
   }
 
-  /** An incoming connection ended before it was authenticated. Its claimed identity is not trusted. */
+  /**
+   * Reports an incoming connection that ended before it was authenticated. The identity that it claimed is not trusted.
+   */
   handshakeFailed(connection: Connection, closed: Closed, isRoutine = false): void {
     if (closed.name === 'duplicate' || closed.name === 'goingAway') return;
-    // Hanging up is normal: one of two nodes that dial each other at once does, and so do port checks.
+    // Log a plain hang-up only as info, since it is normal. Port checks hang up, and so does one of two nodes that dial
+    // each other at once.
     const hungUp = closed.byPeer && !closed.refused && closed.name === 'other';
     this.count(closed.refused ? 'refused' : 'failed_handshakes', { by: closed.byPeer ? 'peer' : 'self' });
     const facts = { from: connection.remoteAddress, reason: closed.reason };
@@ -83,7 +86,10 @@ export class Reporter {
     this.complain(message, facts, hungUp || isRoutine ? 'info' : 'warn');
   }
 
-  /** An error thrown by a handler must affect neither the connection nor the process. */
+  /**
+   * Calls one of the node's handlers, and logs any error that it throws. Such an error must affect neither the
+   * connection nor the process.
+   */
   tell(call: (handlers: TransportHandlers) => void): void {
     if (!this.handlers) return;
     try {
@@ -106,7 +112,7 @@ export class Reporter {
     const nowMs = this.#ports.clock.monotonicMs();
     const key = `${level} ${message}`;
     if (nowMs - (this.#complainedMs.get(key) ?? -Infinity) < complaintEveryMs) return;
-    // There are few different messages by design. The limit holds even if a peer controls the wording.
+    // Bound the size of the map. There are normally few different messages, but a peer may control their wording.
     if (this.#complainedMs.size >= 256) this.#complainedMs.clear();
     this.#complainedMs.set(key, nowMs);
     this.log(level, message, facts);

@@ -19,9 +19,12 @@ interface SweeperParts {
   readonly pinged: (peer: Peer) => void;
 }
 
-/** Silence is measured in steps of this fraction of `redialAfterMs`. */
+/** How many sweeps run within `redialAfterMs`. That sets the precision with which silence is measured. */
 const sweepsPerRedial = 8;
-/** After this share of such a step, a heartbeat takes the next sweep with it. */
+/**
+ * Once this share of the interval between sweeps has passed, sending a heartbeat triggers the next sweep early (see
+ * `hurry`).
+ */
 const earlySweepShare = 3 / 4;
 
 export class Sweeper {
@@ -64,7 +67,7 @@ export class Sweeper {
     if (this.#timer === undefined || !isNearlyDue) return;
     this.#timer.cancel();
     this.#timer = undefined;
-    // A sweep calls the node's handlers, which must not run within a send.
+    // Defer the sweep, because it calls the node's handlers, which must not run within a send.
     clock.defer(() => this.#sweep());
   }
 
@@ -73,7 +76,8 @@ export class Sweeper {
     this.#timer = undefined;
     if (isClosing()) return;
     const nowMs = this.#clock.monotonicMs();
-    // If this process was suspended, what the peers sent is waiting in sockets that were not read yet.
+    // A sweep that is very late means that this process was suspended. The peers' silence then does not count, since
+    // their messages are waiting in sockets that were not read yet.
     const late = nowMs - this.#sweptMs > this.#tuning.pingIntervalMs * 2;
     const pings = nowMs - this.#pingedMs >= this.#tuning.pingIntervalMs;
     if (pings) this.#pingedMs = nowMs;
