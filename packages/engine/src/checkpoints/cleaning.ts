@@ -160,8 +160,8 @@ export class GroupCleaning {
   }
 
   /**
-   * Forgets the reported progress of a node that has left the group. If the node is added again, it starts with an
-   * empty log, even if it is still the same process.
+   * Forgets the reported progress of a node that has left the group. If the node is added again, its replica starts
+   * anew, even if it is still the same process.
    */
   forget(nodeId: number): void {
     this.#reports.delete(nodeId);
