@@ -1,7 +1,9 @@
 /**
- * Serves a library that ends the process at SIGTERM only if nobody else listens. If it found the listener of the nodes, it
- * would do nothing. So that listener hides, and the end that the library then asks for waits for the hand-over. The mere
- * question ends nothing, since a logger or a search for leaks may ask it, too.
+ * Hides Gaios's SIGTERM listener from libraries that end the process at SIGTERM only if nobody else listens. Such a
+ * library would do nothing if it saw Gaios's listener. So this file wraps the methods of `process` that list listeners.
+ * It also wraps `process.exit` and `process.kill`, so that the library's attempt to end the process waits until the
+ * nodes have handed over. Listing the listeners ends nothing by itself, since a logger or a leak detector may list
+ * them, too.
  */
 
 import { EventEmitter } from 'node:events';
@@ -10,18 +12,22 @@ type Method = (...parameters: unknown[]) => unknown;
 
 export interface Hiding {
   readonly listener: object;
-  /** Whether the one who asks now would be alone without `listener`. */
+  /** Whether the code that lists the listeners now would be the only listener, apart from `listener`. */
   readonly isAlone: () => boolean;
-  /** Gets each call that would end the process, once somebody has been told that it is alone. */
+  /**
+   * Takes over each call that would end the process, once `listener` has been hidden from somebody. It may postpone the
+   * call.
+   */
   readonly end: (ending: () => void) => void;
 }
 
 /** The listeners for SIGTERM, including a hidden one. */
 export const stopListeners = (): object[] => EventEmitter.prototype.listeners.call(process, 'SIGTERM');
 
-/** Returns the function that shows the listener again. */
+/** Hides the listener, and returns a function that undoes this. */
 export const hideListener = ({ listener, isAlone, end }: Hiding): (() => void) => {
-  // Node.js itself asks whenever a listener is removed, and would stop catching the signal.
+  // Do not hide the listener while any listener is being removed. Node.js itself counts the listeners then, and would
+  // stop catching the signal if it found none.
   let isRemoving = false;
   const beginRemoval = (): void => void (isRemoving = true);
   const endRemoval = (): void => void (isRemoving = false);

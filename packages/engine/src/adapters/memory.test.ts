@@ -19,7 +19,7 @@ test('a user who transfers one value to another thread does not take away its ne
   try {
     structuredClone(value, { transfer: [buffer as ArrayBuffer] });
   } catch {
-    // Node 20 copies the memory, and later versions refuse.
+    // Ignore the error. Node.js 20 copies untransferable memory, while later versions throw.
   }
   expect(buffer.byteLength).toBeGreaterThan(0);
 });

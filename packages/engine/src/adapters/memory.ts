@@ -1,27 +1,27 @@
 /**
- * Memory for objects that are created thousands of times per second. A separate ArrayBuffer for each would cost more
- * than writing to it, and `Buffer` creates two objects for each.
+ * A pool for the byte arrays that are created thousands of times per second. Allocating a separate ArrayBuffer for each
+ * would cost more than writing to it, and `Buffer` creates two objects for each array.
  */
 
 import { markAsUntransferable } from 'node:worker_threads';
 
-/** A user who keeps a single value keeps its whole pool. */
+/** The size of one pool. It is small, because a user who keeps a single value keeps its whole pool in memory. */
 const POOL_BYTES = 8 * 1024;
 const ALIGNMENT = 8;
 
 const uncleared = (size: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(size).buffer);
 
 let pool = uncleared(POOL_BYTES);
-/** Kept, because V8 does not inline the getter. */
+/** Caches `pool.buffer`, because V8 does not inline that getter. */
 let poolBuffer = pool.buffer;
 let used = POOL_BYTES;
 
-/** Returns where `size` bytes begin in `pool`. There must be no more than half of it. */
+/** Reserves `size` bytes in `pool`, and returns their offset. `size` must be at most half of `POOL_BYTES`. */
 const reserve = (size: number): number => {
   if (used + size > POOL_BYTES) {
     pool = uncleared(POOL_BYTES);
     poolBuffer = pool.buffer;
-    // To transfer one value to another thread would take all others away from this one.
+    // Forbid transferring the pool to another thread. Transferring one value would detach all other values in the pool.
     markAsUntransferable(poolBuffer);
     used = 0;
   }
@@ -30,7 +30,10 @@ const reserve = (size: number): number => {
   return at;
 };
 
-/** The memory is not cleared. A larger size comes from the pool of `Buffer`, where that pool is large enough. */
+/**
+ * Allocates `size` bytes without clearing them. More than half a pool is taken from `Buffer.allocUnsafe`, which uses
+ * its own pool if that is large enough.
+ */
 export const allocateUnsafe = (size: number): Uint8Array => {
   if (size > POOL_BYTES / 2) {
     const { buffer, byteOffset } = Buffer.allocUnsafe(size);
@@ -40,7 +43,10 @@ export const allocateUnsafe = (size: number): Uint8Array => {
   return new Uint8Array(poolBuffer, at, size);
 };
 
-/** Passes a copy of `bytes` to `read`, as a part of a larger array. */
+/**
+ * Copies `bytes`, and calls `read` with the array that holds the copy, and with the copy's offset and size in that
+ * array.
+ */
 export const ofCopy = <T>(
   bytes: Uint8Array,
   read: (memory: Uint8Array, at: number, size: number) => T,

@@ -4,14 +4,17 @@ import { expect, test } from '@jest/globals';
 
 const BUILT = new URL('../../dist/adapters/stop-signal.js', import.meta.url).href;
 
-/** Jest brings signal-exit with it. */
+/** The path of signal-exit, which is installed as an indirect dependency of Jest. */
 const SIGNAL_EXIT = ['jest', '@jest/core', '@jest/transform', 'write-file-atomic', 'signal-exit'].reduce(
   (from, name) => createRequire(from).resolve(name),
   import.meta.url,
 );
 const HOOK = `(await import('${SIGNAL_EXIT}')).onExit(() => void say('hook'))`;
 
-/** The program gets SIGTERM after `body`, and ends by itself with 7 once `done` has been called. */
+/**
+ * Runs `body` in a child process, which then sends itself SIGTERM. Returns the child's output, and its signal or exit
+ * code. After `done` has been called, the child exits with code 7.
+ */
 const run = (body) => {
   const program = `
     import { writeSync } from 'node:fs';

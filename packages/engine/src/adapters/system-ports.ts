@@ -1,35 +1,48 @@
 /**
- * The system's clock and randomness as ports. This is the only file of the package that uses them. All other code is
- * given a `Clock` and a `Random`, and behaves the same way if these do.
+ * Implements the ports `Clock` and `Random` with the system's clock and randomness. No other file of the package uses
+ * those directly. All other code is given the two ports, so it is deterministic if they are.
  */
 
 import { randomFillSync } from 'node:crypto';
 import { openSync, readSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { performance } from 'node:perf_hooks';
-// Not the globals, which a test may fake, and which a handler replaces to find its late work.
+// Import the timers instead of using the globals. A test may fake the globals, and they are replaced while a handler of
+// a typed machine runs, to detect work that the handler leaves for later.
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { runInThisContext } from 'node:vm';
 import type { Clock, Random } from '@gaios/sm-base';
 import { uptimeOf } from './uptime.ts';
 
-/** Bound now, because fake timers may replace the method. */
+/** `performance.now`, bound when this module loads, because fake timers may replace the method later. */
 const monotonicMs: () => number = performance.now.bind(performance);
-/** Follows a faked `Date`, since the application passes dates that it has computed from the same clock. */
+/**
+ * The wall clock. It looks up `Date` at each call, and so follows a faked `Date`, since the application computes the
+ * dates that it passes from the same clock.
+ */
 const wallMs = (): number => Date.now();
 
-/** Jest gives each test file a copy of `process`, and may fake its `nextTick` before any import. This is the original. */
+/**
+ * The original `process.nextTick`. Jest gives each test file a copy of `process`, and may fake its `nextTick` before
+ * any import.
+ */
 export const nextTick = runInThisContext('process.nextTick') as (callback: () => void) => void;
 
 /** Runs `callback` when the pending promise callbacks, and all that they lead to, have run. */
 export const afterPromises = (callback: () => void): void =>
   void Promise.resolve().then(() => nextTick(callback));
 
-/** Undefined until the first reading, and null if the file cannot be read. It stays open, as it does in `top`. */
+/**
+ * The file descriptor of /proc/uptime, which stays open, as it does in `top`. Undefined until the first reading, and
+ * null if the file cannot be read.
+ */
 let procUptime: number | null | undefined;
 const procText = Buffer.alloc(32);
 
-/** On Linux, `os.uptime()` opens and closes /proc/uptime each time, and each linearizable read needs the uptime. */
+/**
+ * Returns the computer's uptime. On Linux, it reads /proc/uptime through an open descriptor. Each linearizable read
+ * needs the uptime, and `os.uptime()` would open and close the file each time.
+ */
 const uptimeSeconds = (): number => {
   if (procUptime === null || process.platform !== 'linux') return uptime();
   try {
@@ -38,7 +51,7 @@ const uptimeSeconds = (): number => {
     const seconds = Number.parseFloat(procText.toString('latin1', 0, length));
     if (seconds > 0) return seconds;
   } catch {
-    // `os.uptime()` has another source.
+    // Fall back on `os.uptime()`, which can get the uptime without this file.
   }
   procUptime = null;
   return uptime();
@@ -51,7 +64,8 @@ export const systemClock: Clock = {
   setTimer(delayMs, callback) {
     const timer = setTimeout(callback, delayMs);
     timer.unref();
-    // Node.js still wakes up at the time of a cleared timer, unless that timer was referenced.
+    // Reference the timer before clearing it. Node.js would still wake up at the due time of a cleared, unreferenced
+    // timer.
     return { cancel: () => clearTimeout(timer.ref()) };
   },
   defer(callback) {

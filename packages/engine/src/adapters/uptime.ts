@@ -1,24 +1,28 @@
 /**
- * `Clock.uptimeMs` for each platform. A sleep of the computer shows as a gain of the uptime on the monotonic clock, and
- * leases need to see it to within `SLEEP_SLACK_MS` (peers/liveness.ts). Not every `os.uptime()` is that precise.
+ * Implements `Clock.uptimeMs` for each platform. When the computer sleeps, its uptime advances while the monotonic
+ * clock stands still. Leases must detect such a sleep to within `SLEEP_SLACK_MS` (peers/liveness.ts), but `os.uptime()`
+ * is not that precise on every platform.
  */
 
 import type { Clock } from '@gaios/sm-base';
 
 export interface Platform extends Pick<Clock, 'monotonicMs' | 'wallMs'> {
-  /** As `process.platform`. */
+  /** The name of the platform, as in `process.platform`. */
   readonly name: string;
-  /** As `os.uptime()`. */
+  /** The computer's uptime, as `os.uptime()` returns it. */
   uptimeSeconds(): number;
 }
 
-/** Within this time, an uptime that is precise enough shows a fraction. Windows counts in steps of 16 ms. */
+/**
+ * How long `hasFractions` watches the uptime for a fraction of a second. Windows counts its uptime in steps of 16 ms.
+ */
 const PROBE_MS = 20;
-/** A smaller difference between two clocks may come from rounding, ms. */
+/** A difference between two clocks of up to this many ms may come from rounding, and does not count as a sleep. */
 const ROUNDING_MS = 5;
 
 export const uptimeOf = (platform: Platform): Pick<Clock, 'uptimeMs'> => {
-  // libuv reads `mach_continuous_time`, which goes on during a sleep. So leases expire without any help.
+  // On macOS, no uptime is needed. libuv's monotonic clock is `mach_continuous_time`, which keeps running during a
+  // sleep, so leases expire by themselves.
   if (platform.name === 'darwin') return {};
   let read: (() => number) | undefined;
   const choose = (): (() => number) =>
@@ -26,7 +30,10 @@ export const uptimeOf = (platform: Platform): Pick<Clock, 'uptimeMs'> => {
   return { uptimeMs: () => (read ??= choose())() };
 };
 
-/** The BSDs report whole seconds, and so may Linux where /proc/uptime is hidden or emulated. */
+/**
+ * Whether the uptime has fractions of a second. The BSDs report only whole seconds, and so may Linux where /proc/uptime
+ * is hidden or emulated.
+ */
 const hasFractions = (platform: Platform): boolean => {
   const untilMs = platform.monotonicMs() + PROBE_MS;
   for (let isLast = false; !isLast;) {
@@ -37,16 +44,20 @@ const hasFractions = (platform: Platform): boolean => {
 };
 
 /**
- * The monotonic time plus all sleeps. The wall clock goes on during a sleep, so each of its steps forwards counts as
- * one; if the clock was only set, that costs one renewal of the leases. The whole seconds of the uptime reveal a sleep
- * during which the wall clock was set back.
+ * Builds a precise uptime for a platform that reports only whole seconds: the monotonic time plus the length of all
+ * sleeps. The wall clock keeps running during a sleep, so each forward jump of it counts as a sleep. If somebody has
+ * only set the clock, that mistake costs one renewal of the leases. A sleep during which the wall clock was set back is
+ * detected from the whole seconds of the uptime.
  */
 const fromWallClock = (platform: Platform): (() => number) => {
   let sleptMs = 0;
-  /** By how much each clock leads the monotonic one at most, unless there was another sleep. */
+  /**
+   * Upper bounds on how far the wall clock and the uptime are ahead of the monotonic clock. Only a sleep exceeds them.
+   */
   let [wallLeadMs, uptimeLeadMs] = [Infinity, Infinity];
   return () => {
-    // The process may pause between any two readings, so each lead is known only to lie between two bounds.
+    // Read the monotonic clock before and after the other two, since the process may pause between any two readings.
+    // That gives a lower and an upper bound on how far each clock is ahead.
     const beforeMs = platform.monotonicMs();
     const [wallMs, uptimeMs] = [platform.wallMs(), platform.uptimeSeconds() * 1000];
     const afterMs = platform.monotonicMs();

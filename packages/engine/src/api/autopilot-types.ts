@@ -1,7 +1,7 @@
 /** The status of a cluster that manages itself (docs/self-managing.md). */
 
 export interface AutopilotStatus {
-  /** `waiting`: something is left to do, and cannot be done now. */
+  /** What the autopilot is doing. `waiting` means that work is left, but cannot be done at the moment. */
   readonly state: 'idle' | 'working' | 'waiting' | 'paused';
   /** The option `replicas` of this node. */
   readonly replicas: number;

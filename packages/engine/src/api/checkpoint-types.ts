@@ -1,10 +1,10 @@
-/** The types of checkpoints that users see. `checkpoint-types.ts` exports them. */
+/** The public types that describe checkpoints: their status, calls and events. */
 
 /** A checkpoint on this node's disk. */
 export interface CheckpointInfo {
-  /** Consists of the instance and a hash of the content. Equal content has the same id on all nodes. */
+  /** The id consists of the instance and a hash of the content. Equal content has the same id on all nodes. */
   readonly id: string;
-  /** The checkpoint holds everything up to this instance. The log from the next one on belongs to it. */
+  /** The checkpoint contains the effect of all instances up to this one. Execution continues with the next instance. */
   readonly instanceId: number;
   readonly bytes: number;
 }
@@ -32,7 +32,7 @@ export interface CheckpointProgress {
 export interface HoldStatus {
   /** Such as `peer`, `backup` or `reserve`. Later releases may add others. */
   readonly holder: string;
-  /** The node for which it is held. */
+  /** The node for which the log or checkpoint is kept. */
   readonly nodeId?: number;
   /** The first instance of the log that is held. */
   readonly logFrom?: number;
@@ -52,14 +52,17 @@ export interface CheckpointStatus {
    */
   readonly comparison?: {
     readonly instanceId: number;
-    /** More hashes are expected. */
+    /** Whether more hashes are expected from other voters, so that the result may still change. */
     readonly isPending: boolean;
-    /** The other voters that gave no comparable hash, and this node until the voters have judged its state. */
+    /**
+     * The other voters that have sent no hash that can be compared. The list also includes this node, until the voters
+     * have judged its state.
+     */
     readonly notCompared: readonly number[];
     /** The voters whose data differ from those of this node. */
     readonly different: readonly number[];
   };
-  /** What the group does to get a checkpoint of another node. */
+  /** How far this replica is in fetching a checkpoint from another node. */
   readonly receiving: 'idle' | 'asking' | 'waiting' | 'receiving' | 'installing' | 'catching-up';
   /** The number of nodes to which a checkpoint is being sent. */
   readonly sending: number;
@@ -67,21 +70,29 @@ export interface CheckpointStatus {
   readonly holds?: readonly HoldStatus[];
   readonly holdLogCount: number;
   readonly cleanerPaused: boolean;
-  /** How far the replayer is. Absent if no machine builds its checkpoints by replay. */
+  /**
+   * How far the replay that drives `executeForCheckpoint` has got. Absent if no machine builds its checkpoints by
+   * replay.
+   */
   readonly replayer?: { readonly instanceId: number; readonly paused: boolean };
-  /** The machines that offer no checkpoints. If there are any, the group has none. */
+  /**
+   * The ids of the state machines that do not support checkpoints. If there are any, the group makes no checkpoints.
+   */
   readonly notOfferedBy: readonly number[];
   /** The machines whose snapshot has failed its test, so that the group makes no checkpoint. Absent if there are none. */
   readonly wrongSnapshots?: readonly number[];
 }
 
-/** `timeoutMs` is in ms. Both fields are as for every call. */
+/** The options of `checkpoint`. `timeoutMs` (in ms) and `signal` work as they do for every other call. */
 export interface CheckpointOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The calls for checkpoints, at any node. All but `checkpoint` concern this node alone. */
+/**
+ * The calls for checkpoints, which any node accepts. All of them except `checkpoint` concern only the node that is
+ * called.
+ */
 export interface CheckpointsApi {
   checkpoint(groupIdx: number, options?: CheckpointOptions): Promise<CheckpointInfo>;
   listCheckpoints(groupIdx: number): readonly CheckpointInfo[];
@@ -93,7 +104,7 @@ export interface CheckpointsApi {
   setHoldLogCount(groupIdx: number, count: number): void;
 }
 
-/** Part of `NodeEvents`. */
+/** The events about checkpoints. They are part of `NodeEvents`. */
 export interface CheckpointEvents {
   /**
    * This node needs the log from instance `from` on, but all others have deleted it. So the node asks them for a checkpoint.
@@ -107,13 +118,15 @@ export interface CheckpointEvents {
   checkpointProgress: [event: CheckpointProgress];
   /** A peer has received a checkpoint from this node. */
   checkpointSent: [event: { groupIdx: number; to: number; id: string; bytesSent: number }];
-  /** This node has loaded a checkpoint of the node `from`. With 0, the checkpoint was already on this disk. */
+  /** This node has loaded a checkpoint of the node `from`. If `from` is 0, the checkpoint was already on this disk. */
   checkpointInstalled: [event: { groupIdx: number; from: number; id: string; instanceId: number }];
-  /** This node has caught up. The sender need not keep log for it any more. */
+  /**
+   * This node has caught up after installing a checkpoint, so the sender need not keep its log for this node any more.
+   */
   checkpointCaughtUp: [event: { groupIdx: number; from: number; id: string }];
   /**
-   * The checkpoint is not used any more. A damaged one stays on disk until a later one is sound. One that belongs to
-   * another cluster or incarnation of the group is set aside.
+   * This node has stopped using a checkpoint. A damaged checkpoint stays on disk until a later one is known to be
+   * intact. A checkpoint that belongs to another cluster, or to another incarnation of the group, is set aside.
    */
   checkpointRemoved: [event: { groupIdx: number; id: string; error: unknown }];
   /** Two nodes made different checkpoints of the same instance (`node.checkpoint`). SQLite databases differ only if their rows do. */
@@ -123,8 +136,8 @@ export interface CheckpointEvents {
   /** Some state machines offer no checkpoints. Emitted once per process. */
   checkpointNotOffered: [event: { groupIdx: number; smIds: readonly number[] }];
   /**
-   * A state machine has put its state aside, in `keptIn`. Either it held instances at the start that the log of this node
-   * lacks, or it differed from the other replicas and is about to get their state.
+   * A state machine has moved its files to the folder `keptIn`. Either the files contained instances at the start that
+   * the log of this node lacks, or the machine differed from the other replicas and is about to get their state.
    */
   machineSetAside: [event: { groupIdx: number; smId: number; instanceId: number; keptIn: string }];
   /**

@@ -6,7 +6,10 @@ import type { Consistency, SessionRead } from './types.ts';
 
 export { bounded } from '@gaios/sm-base/internal';
 
-/** The read sees this instance of the group, and all before it. `gid` is that of the group's status. */
+/**
+ * Returns the consistency level of a read that must see this instance of the group, and all instances before it. Take
+ * `gid` from the group's status.
+ */
 export const session = (gid: number, groupIdx: number, instanceId: number): SessionRead => ({
   level: 'session',
   gid,
@@ -23,8 +26,8 @@ export const checkConsistency = (
   if (typeof consistency === 'string' || consistency.level === 'bounded') return;
   const { gid, groupIdx } = consistency;
   if (groupIdx !== group.groupIdx) throw wrong(consistency);
-  // gid 0: this node does not know yet which incarnation of the group it is in. It checks the read again before it
-  // answers.
+  // A group's gid is 0 while this node does not know which incarnation of the group it runs. Accept the read then,
+  // because the node checks it again before it answers.
   if (group.gid === 0 || gid === group.gid) return;
   throw new GaiosError('FOREIGN_SESSION', undefined, {
     facts: { groupIdx, gid: group.gid, sessionGid: gid },

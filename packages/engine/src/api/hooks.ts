@@ -1,12 +1,16 @@
 /**
- * Guards the hooks of the user: logger, metrics, event listeners and callbacks. A hook that throws, or returns a promise
- * that rejects, loses that one call. It would often do so on every node at the same event, and must not end them all.
+ * Protects the node from errors in the user's hooks: logger, metrics, event listeners and callbacks. If a hook throws,
+ * or returns a promise that rejects, only that call of the hook is lost. A faulty hook often fails on every node at the
+ * same event, so letting the error through could crash the whole cluster.
  */
 
 import { printable, type Logger, type Metrics } from '@gaios/sm-base';
 import { copyOf, isThenable } from '@gaios/sm-base/internal';
 
-/** Returns what the hook returns, or undefined if it throws. `failed` gets what it throws or rejects with. */
+/**
+ * Calls a hook and returns its result, or undefined if it throws. If the hook throws or rejects, `failed` gets the
+ * error.
+ */
 export const callHook = <T>(hook: () => T, failed: (error: unknown) => void): T | undefined => {
   try {
     const result = hook();
@@ -18,21 +22,33 @@ export const callHook = <T>(hook: () => T, failed: (error: unknown) => void): T 
   }
 };
 
-/** What a user's code has thrown is passed on as it is. */
+/**
+ * The properties of an event or log line that are passed on without being copied. They hold what a user's code has
+ * thrown.
+ */
 export const THROWN = ['error'];
 
 const ignore = (): void => {};
 
-/** For a result that is refused because it is a promise: its rejection must not end the process. */
+/**
+ * Ignores any rejection of `result`. Call it when refusing a promise that user code has returned, since an unhandled
+ * rejection would end the process.
+ */
 export const abandon = (result: unknown): void => void callHook(() => result, ignore);
 
-/** There is no place to report a failure of the logger. A message is one line of text, whatever it quotes. */
+/**
+ * Wraps the user's logger. The wrapper ignores errors of the logger, since there is no place to report them. It also
+ * turns each message into a single printable line, whatever text the message quotes.
+ */
 export const guardLogger = (logger: Logger): Logger => ({
   log: (level, message, facts) =>
     callHook(() => logger.log(level, printable(message), copyOf(facts, THROWN)), ignore),
 });
 
-/** Logs the first failure of each metric only, since some are reported with every proposal. */
+/**
+ * Wraps the user's metrics, and catches their errors. Only the first error of each metric is logged, since some metrics
+ * are updated with every proposal.
+ */
 export const guardMetrics = (metrics: Metrics, logger: Logger | undefined): Metrics => {
   const told = new Set<string>();
   const call = (metric: string, hook: () => void): void =>

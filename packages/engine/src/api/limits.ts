@@ -1,7 +1,10 @@
 /** Fixed limits that options are checked against, and that several parts of the runtime share. */
 
 export const NODE_ID_MAX = 65_535;
-/** Each pair of nodes has its own connections and heartbeats, and Paxos groups are small. */
+/**
+ * The most nodes in the option `nodes`. Each pair of nodes costs connections and heartbeats, and Paxos groups are
+ * small.
+ */
 export const NODES_MAX = 128;
 export const GROUP_COUNT_MAX = 65_536;
 /** The highest index of a group. */
@@ -12,9 +15,9 @@ export const INSTANCE_MAX = 2 ** 47 - 1;
 export const TIMEOUT_MAX_MS = 24 * 3_600_000;
 
 /**
- * The uptime of the computer is known to a hundredth of a second. If it gains more than this on the monotonic clock,
- * ms, the computer slept. A shorter sleep goes unnoticed, so this much is subtracted from all support that is relied
- * on.
+ * The longest sleep of the computer that may go unnoticed, ms. A node detects a sleep when the computer's uptime gains
+ * more than this on the monotonic clock, since the uptime is known only to a hundredth of a second. To be safe from a
+ * shorter sleep, a leader subtracts this time from each peer's support for its lease.
  */
 export const SLEEP_SLACK_MS = 50;
 
@@ -22,7 +25,8 @@ export const SLEEP_SLACK_MS = 50;
 export const PRIORITY_MAX = 10;
 
 /**
- * For how long a routine step is no trouble, although nothing shows that it goes on, ms: a member that has stopped in order
- * is away, or a node that joins makes no progress. It decides only about warnings and the console's verdict.
+ * How long a routine state may last without a sign of progress before it counts as a problem, ms. Such states are the
+ * absence of a member that has shut down cleanly, and a joining node that makes no progress. This time affects only
+ * warnings and the console's verdict.
  */
 export const GRACE_MS = 60_000;

@@ -1,6 +1,7 @@
 /**
- * Checks what state machines return. JavaScript has no compiler to do so, and a wrong shape would show much later, or
- * never. What has only one meaning is accepted.
+ * Validates what users' state machines return. In JavaScript no compiler does that, and a result of the wrong shape
+ * would cause trouble much later, or go unnoticed. Other forms than the documented one are accepted if they are
+ * unambiguous.
  */
 
 import {
@@ -27,8 +28,8 @@ import { copyOfResult } from '../util/plain-copy.ts';
 import { abandon } from './hooks.ts';
 
 /**
- * The last instance that a machine's own state contains. Nothing, and -1 as in phxpaxos, mean 0. Database drivers return
- * large integers as bigints or digits.
+ * Asks a machine for the last instance that its own stored state contains. No answer counts as 0, and so does -1, which
+ * phxpaxos uses. Bigints and strings of digits are accepted, because database drivers return large integers that way.
  *
  * @throws GaiosError INVALID_ARGUMENT, and what the machine throws
  */
@@ -60,11 +61,14 @@ export interface Failure {
 export const asPrefix = (results: unknown[], failure?: Failure): unknown[] =>
   Object.assign(results, { [IS_PREFIX]: failure });
 
-/** What the operation after these results has thrown, if it has. */
+/** For partial results (`asPrefix`): returns what the next operation of the batch has thrown, if it has thrown. */
 export const failureAfter = (results: readonly unknown[]): Failure | undefined =>
   (results as { [IS_PREFIX]?: Failure })[IS_PREFIX];
 
-/** The key of the method by which a machine on a thread says that it has lost its state, because that thread has ended. */
+/**
+ * The key of a method that only machines on worker threads have. It registers a callback, which is called if the thread
+ * ends and the machine's state is lost with it.
+ */
 export const WATCH_LOSS: unique symbol = Symbol('watchLoss');
 
 export const isOnThread = (machine: object | undefined): boolean =>
@@ -74,8 +78,9 @@ export const watchLoss = (machine: object, onLoss: () => void): void =>
   (machine as { [WATCH_LOSS]?: (onLoss: () => void) => void })[WATCH_LOSS]?.(onLoss);
 
 /**
- * What a caller in this process gets of a result. Call it before the machine runs again. The replies of a typed machine are
- * encoded, and results from a thread are copies already. Returns an `Uncopyable` if the caller must not get the result.
+ * Returns the result of an operation as a caller in this process gets it, which is normally a copy. Call this before
+ * the machine runs again, and can change the result. Replies of typed machines are encoded, and results from a thread
+ * are copies already, so neither is copied. Returns an `Uncopyable` if the caller must not get the result.
  */
 export const resultForCaller = (machine: StateMachine | undefined, result: unknown): unknown => {
   if (typeof result !== 'object' || machine === undefined || machine.smId >= RESERVED_SM_ID) return result;
@@ -83,8 +88,9 @@ export const resultForCaller = (machine: StateMachine | undefined, result: unkno
 };
 
 /**
- * Notes that a machine has thrown an error, so that the status hides its text. A typed machine wraps what the user's code
- * throws, and the errors of a thread are noted when they arrive. All their other errors are in Gaios's own words.
+ * Marks an error as thrown by a user's machine, so that the status hides its text, and returns the error. Typed
+ * machines and machines on threads need no mark here: a typed machine wraps what the user's code throws, and the errors
+ * of a thread are marked when they arrive. All their other errors have texts that Gaios has written.
  */
 export const thrownBy = (machine: StateMachine | undefined, error: unknown): unknown =>
   machine === undefined || machine.smId >= RESERVED_SM_ID || isTyped(machine) || isOnThread(machine)
@@ -102,17 +108,21 @@ export const checkpointHasherOf = (machine: object): HashCheckpoint | undefined 
 /** The key under which a machine on a thread has the `static groups` of the user's class. */
 export const STATIC_GROUPS: unique symbol = Symbol('staticGroups');
 
-/** The number of groups over which the keys of a machine on bytes are spread: its `static groups`, or 0. */
+/**
+ * Returns the number of groups over which a `StateMachine` spreads its keys: its `static groups`, or 0 if it has none.
+ */
 export const keyGroupsOf = (machine: StateMachine): number => {
   const { constructor } = Object.getPrototypeOf(machine) as object;
   const groups: unknown = Reflect.get(machine, STATIC_GROUPS) ?? Reflect.get(constructor, 'groups');
   return Number.isInteger(groups) ? Math.max(0, groups as number) : 0;
 };
 
-/** What the node reads from the class of a machine on bytes. For a machine on a thread, the worker reads it. */
+/**
+ * The facts that the node reads from the class of a `StateMachine`. For a machine on a thread, the worker reads them.
+ */
 export interface Traits {
   readonly className: string;
-  /** Why a `version` that the class has does not count. */
+  /** Set if the class declares its `version` wrongly, so that the version is ignored. The text explains the mistake. */
   readonly versionMistake: string | undefined;
   /** The source text of the class. */
   readonly source: string;
@@ -122,7 +132,7 @@ export interface Traits {
   readonly migrations: number;
   /** Whether it is a `SqliteStateMachine`. On a thread, the hash of its rows takes the place of `stateHash`. */
   readonly hasRows: boolean;
-  /** Whether it has `KEYED`. */
+  /** Whether the machine is marked with the symbol `KEYED`, as a `KeyedStateMachine` is. */
   readonly isKeyed: boolean;
 }
 
@@ -149,14 +159,14 @@ export const isKeyedMachine = (machine: StateMachine): boolean =>
 /** The name of the user's class, as printable text. It is empty for an anonymous class, and for an object without a class. */
 export const classNameOf = (machine: StateMachine): string => {
   if (TRAITS in machine) return (machine[TRAITS] as Traits).className;
-  // Any other object that stands for a user's machine, as in the simulator, would give the name of its own class.
+  // An object with `STATIC_VERSION` wraps a user's machine, as in the simulator. Its class name would be the wrapper's.
   if (STATIC_VERSION in machine) return '';
   const { constructor } = Object.getPrototypeOf(machine) as object;
   const name: unknown = constructor.name;
   return typeof name === 'string' && name !== 'Object' ? printable(name) : '';
 };
 
-/** For messages: "Stock (state machine 1)". */
+/** Returns the machine's name for use in messages, such as "Stock (state machine 1)". */
 export const classInWords = (machine: StateMachine): string => {
   const name = classNameOf(machine);
   return name === '' ? `state machine ${machine.smId}` : `${name} (state machine ${machine.smId})`;
@@ -185,7 +195,10 @@ const reasonIn = (answer: unknown): string | undefined => {
   return answer === false ? 'its check has returned false' : undefined;
 };
 
-/** Why a machine refuses a value, if it does. Neither throws nor rejects. */
+/**
+ * Runs the machine's check of a value, and returns why the machine refuses the value, if it does. Never throws or
+ * rejects.
+ */
 export const refusalOf = (
   machine: StateMachine,
   value: Uint8Array,
@@ -198,7 +211,10 @@ export const refusalOf = (
   }
 };
 
-/** Text is hashed as UTF-8. @throws GaiosError INVALID_ARGUMENT */
+/**
+ * Validates the result of `stateHash`, which must be bytes or a string. A string is hashed as UTF-8 later.
+ * @throws GaiosError INVALID_ARGUMENT
+ */
 export const checkStateHash = (hash: unknown, asked: Asked): Uint8Array | string => {
   if (typeof hash === 'string') return hash;
   if (ArrayBuffer.isView(hash)) return new Uint8Array(hash.buffer, hash.byteOffset, hash.byteLength);

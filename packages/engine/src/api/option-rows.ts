@@ -1,6 +1,7 @@
 /**
- * An option of `Node.run` is one row of a table. Its type, check, default, flag and variable follow from that row.
- * A table is a class, because a field, unlike the property of a literal, can have a type annotation.
+ * The types and helpers for declaring options. Each option of `Node.run` is one row of a table, and the option's type,
+ * validation, default, command-line flag and environment variable all follow from that row. A table is written as a
+ * class, because a field can have a type annotation, while a property of an object literal cannot.
  */
 
 import { whatIs, type Violation } from '@gaios/sm-base/internal';
@@ -35,13 +36,18 @@ export interface Rule {
 export interface Row<Value = unknown> {
   readonly default?: Value;
   readonly required?: true;
-  /** Checked first. A violation shows only the type of the value, which may be a secret, or large. */
+  /**
+   * A rule that is checked first. Its error message shows only the type of the value, which may be a secret, or large.
+   */
   readonly shape?: Rule;
-  /** A violation shows the value. */
+  /** A rule that is checked after `shape`. Its error message shows the value itself. */
   readonly check?: Rule;
-  /** Gives the option a flag, a variable and a key in the config file. For a secret, their names end in "file". */
+  /**
+   * Gives the option a command-line flag, an environment variable and a key in the config file. If the option is a
+   * secret, these three names end in "file".
+   */
   readonly flag?: Flag;
-  /** Flags with other names than the option's, from which `readOptions` makes its value. */
+  /** Further flags, whose names differ from the option's name. `readOptions` builds the option's value from them. */
   readonly otherFlags?: Readonly<Record<string, Flag>>;
   /** For an object: the rows of its fields, which may have flags too. */
   readonly fields?: Rows;
@@ -53,7 +59,9 @@ export type Rows<Options = Record<string, unknown>> = { readonly [K in keyof Opt
 
 type ValueOf<R> = R extends Row ? Required<R>['default'] : never;
 
-/** What users pass. Each property keeps the doc comment of its row. */
+/**
+ * The type of the options object that users pass, derived from a table. Each property keeps the doc comment of its row.
+ */
 export type OptionsOf<T> = {
   readonly [K in keyof T as T[K] extends { required: true } ? K : never]: ValueOf<T[K]>;
 } & {
@@ -64,7 +72,7 @@ export type Defaulted<T> = {
   readonly [K in keyof T as T[K] extends { default: unknown } ? K : never]: ValueOf<T[K]>;
 };
 
-/** The value of each option that has a default. */
+/** Returns, for each option that has a default, the value that the user has given, or else the default. */
 export const withDefaults = <T extends object>(rows: T, options: OptionsOf<T>): Defaulted<T> =>
   Object.fromEntries(
     Object.entries(rows as Rows)

@@ -25,7 +25,10 @@ type ByGroup = 'masterPriority' | 'useMaster' | 'balanceMasters';
 export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, ByGroup> {
   readonly discover: Discover | undefined;
   readonly placement: EngineOptions['placement'];
-  /** A test decides for each start whether the node may bootstrap a cluster (`ports.trustsBootstrap`). */
+  /**
+   * Whether a test decides at each start if the node may bootstrap a cluster (`ports.trustsBootstrap`). A single voter
+   * may then get other members without a restart.
+   */
   readonly isBootstrapTrusted: boolean;
   /** With `discover`, this is 0 and `nodes` is empty until the node has found its cluster. */
   readonly nodeId: number;
@@ -41,16 +44,24 @@ export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, ByGro
   readonly mayHaveMasters: boolean;
   /** Whether the options name any state machines. */
   readonly namesMachines: boolean;
-  /** The rows of `tuning` that the user has set. Some defaults adapt to the state or the load, and these must not. */
+  /**
+   * The rows of `tuning` that the user has set. Some defaults adapt to the size of the state or to the load, but a
+   * value that the user has set is used as it is.
+   */
   readonly tuned: readonly OptionName[];
   readonly tuning: Tuning;
 }
 
-/** The last one is an option of `Node.run` that the engine does not read otherwise. */
+/**
+ * The options that give the node state machines. The engine does not otherwise read `machines`, an option of
+ * `Node.run`.
+ */
 const MACHINE_OPTIONS = ['stateMachines', 'threads', 'machines'];
 const CHECKPOINT_SEND_BYTES_MIN = 32 * 1024;
 export const SECRET_BYTES_MIN = 16;
-/** A change needs two. Each further one may cost a dial. */
+/**
+ * The most entries in the option `secret`. Changing the secret needs two. Each further secret may cost an extra dial.
+ */
 const SECRETS_MAX = 4;
 /** A lease must last at least this many heartbeat intervals, since one heartbeat may be lost. */
 const HEARTBEATS_COVERED = 2;
@@ -90,11 +101,12 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     discover: options.discover,
     placement: options.placement,
     isBootstrapTrusted: options.bootstrap === true && options.ports?.trustsBootstrap === true,
-    // With a single group there is nothing to spread. Groups that are created later make it several.
+    // By default, do not balance group 0 if `groupCount` is 1, since a single group cannot be spread. Any other group
+    // is balanced: if it exists, the cluster has several groups.
     balanceMasters: (groupIdx) => options.balanceMasters ?? (groupIdx > 0 || (options.groupCount ?? 1) > 1),
     nodeId: options.nodeId ?? 0,
     nodes: (options.nodes ?? []).map((node) => ({ ...node, role: node.role ?? 'voter' })),
-    // A name that was read from a file must be the same zone as one that was typed.
+    // Trim the name, so that a name from a file, which may end in a newline, is the same zone as a typed name.
     zone: options.zone?.trim(),
     dataDir: options.dataDir,
     groupKinds: options.groupKinds,
@@ -113,7 +125,10 @@ export const checkEngineOptions = <Options extends EngineOptions>(
 const without = <Options extends object>(options: Options, gone: ReadonlySet<string>): Options =>
   Object.fromEntries(Object.entries(options).filter(([name]) => !gone.has(name))) as Options;
 
-/** Unknown names are refused because a misspelt `secret` must not mean that there is none. */
+/**
+ * Checks the name and the shape of each option. It refuses unknown names, since a misspelt `secret` must not leave the
+ * node without a secret.
+ */
 const checkShapes = (rows: Rows, options: object, report: Report): void => {
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) continue;
@@ -140,7 +155,8 @@ const checkLocation = ({ zone, dataDir, ports }: EngineOptions, report: Report):
 };
 
 /**
- * Asks for the priority of every initial group at once: a function that fails should do so here, not in an election.
+ * Returns the `masterPriority` of every initial group. The user's function is called for all of them here, so that a
+ * faulty function fails the start instead of a later election.
  */
 const checkPriorities = (options: EngineOptions, violations: Violation[]): number[] => {
   const count = engineRows.groupCount.check?.is(options.groupCount) ? options.groupCount! : 1;
@@ -168,9 +184,10 @@ const askPriority = (options: EngineOptions, groupIdx: number): number | Violati
 };
 
 /**
- * The priority of a group that was created later. The user's function is called once per group. If it returns an
- * invalid value or throws, this is logged and the default applies: timers call this method, so nobody would catch the
- * error. A function that knows only the first groups may well throw.
+ * Returns the priority of a group that was created after the start, and caches it in `known`, so that the user's
+ * function is called once per group. If the function returns an invalid value or throws, this is logged and the default
+ * applies. Timers call this code, so nobody would catch an error, and a function that knows only the first groups may
+ * well throw.
  */
 const laterPriority = (options: EngineOptions, known: number[], groupIdx: number): number => {
   const answer = askPriority(options, groupIdx);
@@ -180,7 +197,9 @@ const laterPriority = (options: EngineOptions, known: number[], groupIdx: number
   return priority;
 };
 
-/** If the user's function throws, the group does not start, as with `stateMachines`. */
+/**
+ * Evaluates `useMaster` for a group. If the user's function throws, the group does not start, as with `stateMachines`.
+ */
 const usesMaster = (options: EngineOptions, groupIdx: number): boolean => {
   const { useMaster = engineRows.useMaster.default } = options;
   const value: unknown = typeof useMaster === 'function' ? useMaster(groupIdx) : useMaster;
@@ -240,7 +259,8 @@ const checkNodes = (options: EngineOptions, report: Report): void => {
   const nodes = options.nodes ?? [];
   if (nodes.length < 1 || nodes.length > NODES_MAX)
     report('nodes', nodes.length, `must name 1 to ${NODES_MAX} nodes`);
-  // A transport that the user passed may have addresses of another form.
+  // Check the form host:port only for the built-in transport. A user's own transport may have addresses of another
+  // form.
   const isReachable = (address: string): boolean =>
     options.ports?.transport !== undefined || parseAddress(address) !== undefined;
   const seenIds = new Set<number>();
@@ -310,9 +330,10 @@ const checkTuning = (options: EngineOptions, violations: Violation[]): Tuning =>
 };
 
 /**
- * A lease counts less of a peer's support than `electionTimeoutMs`: the drift of two clocks and an unnoticed sleep are
- * subtracted (docs/internals/protocol.md, "Leases"). If the rest were shorter than the time to the next heartbeat,
- * every lease would lapse before it is renewed.
+ * Checks that `electionTimeoutMs` is long enough for a leader to keep its lease. A peer's support lasts for
+ * `electionTimeoutMs`, but the lease subtracts the drift of two clocks and an unnoticed sleep
+ * (docs/internals/protocol.md, "Leases"). If the rest were shorter than the time to the next heartbeat, every lease
+ * would lapse before it is renewed.
  */
 const checkSupport = (tuning: Tuning, violations: Violation[]): void => {
   const { heartbeatIntervalMs, electionTimeoutMs, maxClockDriftPpm } = tuning;

@@ -1,19 +1,22 @@
-/** How far a long operation has got, and how that is told. */
+/** The progress of a long operation, and the functions that format it as text. */
 
 /** A long operation that is under way on a node. */
 export interface Progress {
-  /** `verify` and `load` concern a checkpoint, and `replay` the log. `join`: a change of members waits for `peer`. */
+  /**
+   * The kind of operation. `verify` and `load` concern a checkpoint, and `replay` concerns the log. `join` is a change
+   * of members that waits for `peer` to get its state.
+   */
   readonly kind: 'checkpoint' | 'receive' | 'verify' | 'load' | 'replay' | 'join' | 'backup' | 'purge';
   readonly groupIdx?: number;
   readonly peer?: number;
-  /** In log entries for `replay`, in steps for `purge`, and otherwise in bytes. */
+  /** The work done so far: log entries for `replay`, steps for `purge`, and bytes for all other kinds. */
   readonly done: number;
-  /** Absent while it is not known. */
+  /** The whole amount of work, in the unit of `done`. Absent while it is not known. */
   readonly total?: number | undefined;
   readonly elapsedMs: number;
-  /** The time since it last made progress. */
+  /** The time since the operation last made progress. */
   readonly idleMs: number;
-  /** All of this in one line, for people. */
+  /** The progress as one line of text, for people. */
   readonly text: string;
 }
 

@@ -31,8 +31,8 @@ export interface Readiness {
 }
 
 export interface ReadinessOptions {
-  /** Whether this node may be stopped without loss of service. */
+  /** Set this to ask whether the node can be stopped without a loss of service. */
   readonly forRestart?: boolean;
-  /** Whether this node should get calls. A fault that all replicas of a group share does not count. */
+  /** Set this to ask whether the node should get calls. A fault that all replicas of a group share is then ignored. */
   readonly forTraffic?: boolean;
 }

@@ -4,9 +4,9 @@ export interface StallStatus {
   /** The nodes whose replica is stalled. */
   readonly nodeIds: readonly number[];
   /**
-   * - `all`: every voter that is up is stalled for the same cause, so the group serves nowhere.
-   * - `remaining`: that was so, and some nodes execute again, for example with corrected code.
-   * - `some`: a fault of these nodes.
+   * - `all`: every voter that is up is stalled for the same cause, so no node serves the group.
+   * - `remaining`: all voters were stalled, but some execute again, for example with corrected code.
+   * - `some`: the fault is confined to the nodes in `nodeIds`.
    */
   readonly extent: 'all' | 'remaining' | 'some';
   /** What to do. For people. */

@@ -1,6 +1,6 @@
 /**
- * Sends each event to its listeners, to the logger at the event's level, and to the metrics. All three are guarded
- * (hooks.ts). An event that a peer can cause as often as it likes does not fill the log.
+ * Sends each event to its listeners, to the logger at the event's level, and to the metrics. Errors in these three are
+ * caught (hooks.ts). Log lines about rejected messages are rate-limited, since a peer can cause any number of them.
  */
 
 import type { Clock, Logger, LogLevel, Metrics } from '@gaios/sm-base';
@@ -112,11 +112,14 @@ const eventRows: EventRows<EngineEvents> = {
 const REJECTED_EVERY_MS = 10_000;
 
 export class Telemetry {
-  /** Hears each event that is logged. It is no listener, since users may count and remove those. */
+  /**
+   * A callback for each event that is logged. It is not registered as a listener, since users may count and remove
+   * listeners.
+   */
   onLogged: ((name: string, event: object, isRoutine: boolean) => void) | undefined;
-  /** Takes the place of the logger in `warn`, if the node has none. */
+  /** A callback that gets the messages of `warn` if the node has no logger. */
   onWarning: ((message: string) => void) | undefined;
-  /** Takes the place of the logger for events, if the node has none. */
+  /** A callback that gets the events that would be logged, except routine ones, if the node has no logger. */
   onWithoutLogger: ((name: string, event: object) => void) | undefined;
   readonly #emitter: Listeners;
   readonly #logger: Logger | undefined;
@@ -132,12 +135,15 @@ export class Telemetry {
     this.#clock = clock;
   }
 
-  /** Whether the event has listeners. Events that come with every proposal are not created otherwise. */
+  /** Whether the event has listeners. Callers ask this before they build an event that occurs with every proposal. */
   wants(name: EventName): boolean {
     return this.#emitter.listenerCount(name) > 0;
   }
 
-  /** `isRoutine`: the event is part of joining or leaving, so it is logged as `info` instead of a warning. */
+  /**
+   * Emits an event. `isRoutine` says that the event is part of joining or leaving, so it is logged as `info`, not as a
+   * warning.
+   */
   emit<K extends EventName>(name: K, event: EngineEvents[K][0], isRoutine = false): void {
     this.#emit(name, eventRows[name], event, isRoutine);
   }
@@ -146,7 +152,7 @@ export class Telemetry {
     return { emit: (name, ...[event]) => this.#emit(name, rows[name], event) };
   }
 
-  /** Reaches only the listeners: no log line and no counter. */
+  /** Emits an event to its listeners only, without a log line or a counter. */
   emitUnlogged(name: string, event: object): void {
     if (this.#emitter.listenerCount(name) > 0) this.#emitter.emit(name, copyOf(event, THROWN));
   }
@@ -162,7 +168,10 @@ export class Telemetry {
     this.emitUnlogged(name, event);
   }
 
-  /** Additional facts for the log line. Undefined: do not log, since there was a line about that peer a moment ago. */
+  /**
+   * Rate-limits the log lines about a peer's rejected messages. Returns undefined if the last such line is too recent.
+   * Otherwise returns further facts for the line: how many rejections were left out since the last line, if any.
+   */
   #rejectedOf({ peer }: RejectedMessage, isRoutine: boolean): { readonly unlogged?: number } | undefined {
     const key = `${peer} ${isRoutine}`;
     const last = this.#rejected.get(key);

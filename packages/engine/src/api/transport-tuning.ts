@@ -1,4 +1,7 @@
-/** The timings of the transport as rows of `tuning`. Bounds, defaults and reasons are the transport's own. */
+/**
+ * Makes the transport's timing options available as rows of `tuning`. Their bounds, defaults and reasons come from the
+ * transport.
+ */
 
 import { transportOptionRows, type OptionRow, type TransportOptionName } from '@gaios/transport-ws';
 
@@ -30,7 +33,7 @@ export const transportRows = Object.fromEntries(
   }),
 ) as Readonly<Record<Name, Row>>;
 
-/** The values of these rows, by the names that the transport has for them. */
+/** Picks the transport's values from `tuning`, and returns them under the names that the transport uses. */
 export const transportTuning = (
   tuning: Readonly<Record<Name, number>>,
 ): Partial<Record<TransportOptionName, number>> =>

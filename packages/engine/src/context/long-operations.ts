@@ -1,6 +1,6 @@
 /**
- * The long operations of a node. Status, log, admin port and time limits all read their progress here. It is sampled,
- * so the work itself only keeps a counter.
+ * Tracks the long operations of a node, such as writing a checkpoint. The status, the log, the admin port and timeouts
+ * all read their progress from here. This class polls the progress, so an operation only has to keep a counter.
  */
 
 import type { Clock } from '@gaios/sm-base';
@@ -10,7 +10,7 @@ import type { Deadlines, Due } from '../util/deadlines.ts';
 
 type Subject = Pick<Progress, 'kind' | 'groupIdx' | 'peer'>;
 
-/** `steps` counts work that does not show in `done`. */
+/** How much of an operation is done. `steps` counts progress that does not show in `done`. */
 type Amount = Pick<Progress, 'done' | 'total'> & { readonly steps?: number };
 
 interface Operation {
@@ -23,7 +23,7 @@ interface Operation {
 
 const SAMPLE_MS = 1_000;
 const LOG_MS = 10_000;
-/** Thousands of groups may start at once. */
+/** The most operations whose progress is logged at a time, since thousands of groups may start at once. */
 const LOGGED_MAX = 4;
 
 export class LongOperations implements Due {
@@ -41,7 +41,10 @@ export class LongOperations implements Due {
     this.#telemetry = telemetry;
   }
 
-  /** The operation lasts until the result is called, or `measure` returns undefined. */
+  /**
+   * Starts tracking an operation. Tracking ends when the returned function is called, or when `measure` returns
+   * undefined.
+   */
   begin(subject: Subject, measure: Operation['measure']): () => void {
     const beganMs = this.#clock.monotonicMs();
     const operation = { subject, measure, beganMs, movedMs: beganMs, amount: measure() ?? { done: 0 } };
@@ -53,7 +56,7 @@ export class LongOperations implements Due {
     };
   }
 
-  /** Oldest first. */
+  /** Returns the progress of the wanted operations, oldest first. */
   list(isWanted: (subject: Subject) => boolean = () => true): Progress[] {
     const nowMs = this.#clock.monotonicMs();
     const found: Progress[] = [];
@@ -72,7 +75,7 @@ export class LongOperations implements Due {
     return this.list(isWanted).reduce((least, { idleMs }) => Math.min(least, idleMs), Infinity);
   }
 
-  /** The sum over the wanted operations. */
+  /** Returns the sum of `steps` over the wanted operations. */
   steps(isWanted: (subject: Subject) => boolean): number {
     let sum = 0;
     for (const { subject, measure } of this.#operations) if (isWanted(subject)) sum += measure()?.steps ?? 0;
@@ -87,7 +90,7 @@ export class LongOperations implements Due {
     for (const { text } of long.slice(0, LOGGED_MAX)) this.#telemetry.log('info', text, {});
   }
 
-  /** False if it has ended. */
+  /** Updates the progress of an operation. If the operation has ended, removes it and returns false. */
   #sample(operation: Operation, nowMs: number): boolean {
     const amount = operation.measure();
     if (amount === undefined) this.#operations.delete(operation);

@@ -1,6 +1,6 @@
 /**
- * What every component of a node has: who it is, its options, its ports, its deadlines and its telemetry. A constructor
- * takes this first, and then the other components that it works with.
+ * The context that every component of a node gets: the node's identity, options, ports, deadlines and telemetry. A
+ * constructor takes the context as its first parameter, and then the other components that it works with.
  */
 
 import type { Clock, Identity, LogStorage, Random, Transport } from '@gaios/sm-base';
@@ -19,7 +19,7 @@ export interface RuntimePorts {
 export interface NodeContext extends RuntimePorts {
   readonly nodeId: number;
   readonly self: Identity;
-  /** Each group has a copy of `tuning`, which the setters of `Node` change. */
+  /** The node's options. Each group has its own copy of `tuning`, and the setters of `Node` change those copies. */
   readonly options: CheckedOptions;
   readonly deadlines: Deadlines;
   readonly longOperations: LongOperations;

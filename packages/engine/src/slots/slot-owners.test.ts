@@ -2,7 +2,11 @@ import { expect, test } from '@jest/globals';
 import { slotConflicts } from './slot-owners.ts';
 import type { SlotRow } from './slot-table.ts';
 
-/** `owned 1 2` is the state, the epoch and the peer of slot 0, which began in group 0. An empty text is no row. */
+/**
+ * Returns the owners of slot 0 if they are in conflict. Each argument is the slot's row in one group, starting with
+ * group 0, where the slot began. `owned 1 2` gives the state, the epoch and the peer. An empty string means that there
+ * is no row.
+ */
 const ownersIn = (...rows: string[]) => {
   const tables = rows.map((text, groupIdx) => {
     const [state, epoch, peer, copied] = text.split(' ');
@@ -42,7 +46,7 @@ test.each([
   ],
   [['gone 1 1', ''], []],
   [['dropping 1 1', 'arriving 0 0'], []],
-  // The slot was released for its second copy, so the early one lacks a value.
+  // The source has released the slot for its second copy, so the destination's early copy lacks a value.
   [['dropping 1 1', 'arriving 0 0 early'], []],
   [['gone 1 1', '', 'owned 2 2'], [2]],
 ])('%j is a conflict with the owners %j', (rows, owners) => expect(ownersIn(...rows)).toEqual(owners));

@@ -1,6 +1,6 @@
 /**
- * Compares the tables of all groups. Moves never leave a slot with two owners or none. A repair or a partial restore can,
- * since it takes some groups further back than others.
+ * Compares the slot tables of all groups, to find slots that have several owners or none. A move never causes that. A
+ * repair or a partial restore can, since it takes some groups further back in time than others.
  */
 
 import type { SlotRow, SlotTable } from './slot-table.ts';
@@ -12,11 +12,17 @@ export type SlotRows = ReadonlyMap<number, ReadonlyMap<number, SlotRow>>;
 export interface SlotConflict {
   readonly smId: number;
   readonly slot: number;
-  /** The groups that own it, the latest owner first. If there is just one, no other group leads callers to it. */
+  /**
+   * The groups that own the slot, the latest owner first. If there is just one, the conflict is that the rows of the
+   * other groups do not lead callers to that owner.
+   */
   readonly owners: readonly number[];
 }
 
-/** What a group without a row for the slot answers. */
+/**
+ * Returns the row that applies in a group whose table has no row for the slot. The slot's first group owns it in epoch
+ * 0.
+ */
 export const initialRow = (groupIdx: number, firstGroup: number): SlotRow => ({
   state: groupIdx === firstGroup ? 'owned' : 'gone',
   epoch: 0,
@@ -25,23 +31,26 @@ export const initialRow = (groupIdx: number, firstGroup: number): SlotRow => ({
   atMs: 0,
 });
 
-/** Whether a step is due for this row. */
+/** Whether the row is in the middle of a move, so that a further step is due. */
 export const isOpenRow = ({ state }: SlotRow): boolean => state !== 'owned' && state !== 'gone';
 
-/** Whether the source has given the slot to the group that has this `arriving` row. */
+/** Whether the source group, whose row is `source`, has released the slot to `groupIdx`, whose row is `arriving`. */
 export const isReleased = (source: SlotRow, groupIdx: number, { epoch }: SlotRow): boolean =>
   (source.state === 'dropping' || source.state === 'gone') &&
   source.epoch === epoch + 1 &&
   source.peer === groupIdx;
 
 /**
- * Whether this `arriving` row has the very copy for which the source has released the slot. A repair can take the destination
- * back to an early copy that a value has outdated.
+ * Whether the destination, whose `row` is `arriving`, holds exactly the copy for which the source has released the
+ * slot. A repair can take the destination back to an early copy, which lacks a value that the source executed later.
  */
 export const hasArrived = (source: SlotRow, groupIdx: number, row: SlotRow): boolean =>
   row.isCopied === true && isReleased(source, groupIdx, row) && source.isEarly === row.isEarly;
 
-/** The groups that own a slot or are about to, the latest first, and whether a new caller finds the only one. */
+/**
+ * Returns the groups that own a slot or are about to, the latest first. `isSound` says that there is exactly one, and
+ * that a new caller finds it by following the rows from the slot's first group.
+ */
 export const ownersOf = (
   rows: SlotRows,
   slot: number,
@@ -62,7 +71,10 @@ export const ownersOf = (
   return { owners, isSound: owners.length === 1 && owners[0] === found };
 };
 
-/** `tables`: those of all groups at one moment. A group that is left out counts as empty. */
+/**
+ * Finds the slots whose ownership is in conflict. `tables` has the tables of all groups at one moment. A group that is
+ * left out counts as having an empty table.
+ */
 export const slotConflicts = (tables: ReadonlyMap<number, SlotTable>): SlotConflict[] =>
   [...new Set([...tables.values()].flatMap((table) => [...table.keys()]))].flatMap((smId) => {
     const rows = new Map(
@@ -77,7 +89,10 @@ export const slotConflicts = (tables: ReadonlyMap<number, SlotTable>): SlotConfl
       });
   });
 
-/** The slots that this group must not serve, since they have several owners. A copy that is under way may make it one of them. */
+/**
+ * Returns the slots that this group must not serve, because they have several owners. They include slots that are still
+ * arriving here, since finishing the copy may make this group one of the owners.
+ */
 export const disputesOf = (
   conflicts: readonly SlotConflict[],
   groupIdx: number,
@@ -91,7 +106,7 @@ export const disputesOf = (
     )
     .map(({ smId, slot }) => [smId, slot]);
 
-/** One line for all slots of a machine that have the same owners. */
+/** Describes the conflicts for people, with one line for all slots of a machine that have the same owners. */
 export const conflictLines = (conflicts: readonly SlotConflict[]): string[] => {
   const alike = new Map<string, SlotConflict[]>();
   for (const each of conflicts) {

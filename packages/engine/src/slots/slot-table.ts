@@ -1,7 +1,9 @@
 /**
- * Where the slots of a group's machines stand (docs/internals/slots.md). It is a function of the log alone, and never of a
- * machine's results, which a replica may lack. A step replaces one row if that still has the revision which its driver has
- * read. What the steps mean is the driver's business (services, `slot-driver.ts`).
+ * The slot table of a group, which records the slots that the group owns and their moves (docs/internals/slots.md). The
+ * table is computed from the log alone, never from a machine's results, which a replica may lack.
+ *
+ * A step is a log entry that replaces one row, provided that the row still has the revision that the proposer has read.
+ * This file only applies steps. The services decide which steps to take (`slot-driver.ts`).
  */
 
 import type { ProposalRequest } from '@gaios/core';
@@ -26,30 +28,41 @@ export interface SlotRow {
   readonly atMs: number;
   /** The group in which the slot began. It lets a tool compare tables without the machine's class. */
   readonly firstGroup?: number | undefined;
-  /** During a move: how long the slot may be frozen, and the machine's version. */
+  /**
+   * Set during a move: how long the slot may refuse values, and the version of the machine that the move was begun
+   * with.
+   */
   readonly pauseMs?: number | undefined;
   readonly version?: number | undefined;
-  /** For `arriving`: the cursor of the last page, and whether that was the last of all. */
+  /** For `arriving`: the cursor after the last imported page, and whether all pages have been imported. */
   readonly after?: string | undefined;
   readonly isCopied?: boolean | undefined;
-  /** For `owned`: the group that copies the slot while it still takes values, and whether it has taken one since. */
+  /**
+   * For `owned`: `copier` is the group that makes an early copy of the slot, while this group still executes values for
+   * it. `isTouched` says that a value has been executed since that copy began.
+   */
   readonly copier?: number | undefined;
   readonly isTouched?: boolean | undefined;
-  /** For `arriving`: the copy is made before any freeze. For a row that has released its slot: such a copy was enough. */
+  /**
+   * For `arriving`: the copy is an early one, made without freezing the slot. For a row that has released its slot: the
+   * early copy was enough.
+   */
   readonly isEarly?: boolean | undefined;
   /** For `arriving`: the slot moves together with others, and only if it is empty. */
   readonly ifEmpty?: boolean | undefined;
-  /** For `dropping`: a value has outdated the early copy, so the row becomes `arriving` again. */
+  /**
+   * For `dropping`: a value has outdated the early copy, so the row becomes `arriving` again once that copy is dropped.
+   */
   readonly copiesAgain?: boolean | undefined;
   /** The size of the pages that have arrived. */
   readonly bytes?: number | undefined;
-  /** The limit of the copy's rate, and the wait that the copy still owes to this limit. */
+  /** The rate limit of the copy, and how long the move still has to wait in order to keep to that limit. */
   readonly maxBytesPerSecond?: number | undefined;
   readonly waitMs?: number | undefined;
   /** The agreed times at which the move has begun, and at which the source has stopped taking values. */
   readonly beganMs?: number | undefined;
   readonly frozenMs?: number | undefined;
-  /** An operator has chosen this group for the slot, so a spread leaves it here. */
+  /** An operator has chosen this group for the slot, so spreading the slots evenly does not move it. */
   readonly isPinned?: boolean | undefined;
   /** For `owned`: why the last move was given up before its time was over. */
   readonly failure?: { readonly code: ErrorCode; readonly message: string } | undefined;
@@ -58,24 +71,36 @@ export interface SlotRow {
 export interface SlotStep {
   readonly smId: number;
   readonly slot: number;
-  /** It has the revision of the row that it replaces, and the time of its cause in the other group. */
+  /**
+   * The new row. Its `revision` is that of the row that it replaces. Its `atMs` is the agreed time of the step in the
+   * other group that caused this step, which has no effect before that time.
+   */
   readonly row: SlotRow;
   /** The operation that the machine gets if the step takes effect. */
   readonly move?: 'import' | 'drop' | undefined;
 }
 
-/** Several steps without operations in one entry. Each takes effect by itself. It needs cluster version 3. */
+/**
+ * Several steps in one log entry, none of which has an operation for the machine. Each step takes effect independently
+ * of the others. Such an entry needs cluster version 3.
+ */
 export interface SlotSteps {
   readonly smId: number;
   readonly rows: readonly (readonly [slot: number, row: SlotRow])[];
 }
 
-/** By smId and slot. It is replaced, and never changed. A slot without a row has never been here, or has never left. */
+/**
+ * The rows of a group, by smId and slot. The table is immutable: each change makes a new one. A slot without a row has
+ * either never been in this group, or has never left it.
+ */
 export type SlotTable = ReadonlyMap<number, ReadonlyMap<number, SlotRow>>;
 
 export const NO_SLOTS: SlotTable = new Map();
 
-/** Why a value or read is refused. `slot-moved` is final, since a slot never returns to an epoch. */
+/**
+ * Returns why the group refuses a value or read for this place, or undefined if the group serves it. `slot-moved` is
+ * final, since a slot never returns to an earlier epoch.
+ */
 export const slotRefusal = (
   table: SlotTable,
   smId: number,
@@ -89,7 +114,10 @@ export const slotRefusal = (
   return serves && epoch === place.epoch ? undefined : 'slot-moved';
 };
 
-/** The table after a value for this slot. The first value since an early copy has begun changes the row, so that no release can follow. */
+/**
+ * Returns the table after a value was executed for this slot. The first value during an early copy marks the row as
+ * touched, so that the slot cannot be released on the strength of that outdated copy.
+ */
 export const afterValue = (table: SlotTable, smId: number, slot: number, nowMs: number): SlotTable => {
   const row = table.get(smId)?.get(slot);
   if (row?.copier === undefined || row.isTouched === true) return table;
@@ -102,7 +130,11 @@ const withRows = (table: SlotTable, { smId, rows }: SlotSteps, nowMs: number): S
   return new Map(table).set(smId, all);
 };
 
-/** The table takes a missing row for epoch 0, so that epoch may be named only in the slot's first group. @throws GaiosError */
+/**
+ * Validates the slot and the epoch that a caller names. Epoch 0 is valid only in the slot's first group, because the
+ * table treats a missing row as "owned in epoch 0".
+ * @throws GaiosError
+ */
 export const checkPlace = (machine: StateMachine | undefined, groupIdx: number, place: SlotPlace): void => {
   const groups = machine === undefined ? 0 : keyGroupsOf(machine);
   const { slot, epoch } = place;
@@ -114,7 +146,7 @@ export const checkPlace = (machine: StateMachine | undefined, groupIdx: number, 
 const encode = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 const decode = (bytes: Uint8Array): unknown => parseJson(new TextDecoder().decode(bytes));
 
-/** A line of JSON, and then the page. */
+/** Encodes a step as a proposal. The payload is the step as one line of JSON, followed by the page of data, if any. */
 export const stepEntry = (step: SlotStep | SlotSteps, page: Uint8Array = NO_BYTES): ProposalRequest => ({
   smId: SLOTS_SM_ID,
   payload: Buffer.concat([encode(step), Uint8Array.of(10), page]),
@@ -122,7 +154,10 @@ export const stepEntry = (step: SlotStep | SlotSteps, page: Uint8Array = NO_BYTE
 
 export const pageOf = (payload: Uint8Array): Uint8Array => payload.subarray(payload.indexOf(10) + 1);
 
-/** Undefined if the entry has no effect. `step` is absent for an entry with several rows. */
+/**
+ * Applies a log entry to the table, and returns the new table. Returns undefined if the entry has no effect. `step` is
+ * absent for an entry with several rows.
+ */
 export const takeStep = (
   table: SlotTable,
   payload: Uint8Array,
@@ -147,7 +182,10 @@ export const takeStep = (
   }
 };
 
-/** The order of a Map is that of the log, so equal tables have equal bytes. */
+/**
+ * Encodes the table. The maps keep their rows in the order in which the log has added them, so all replicas get equal
+ * bytes.
+ */
 export const encodeSlots = (table: SlotTable): Uint8Array =>
   table.size === 0 ? NO_BYTES : encode(Array.from(table, ([smId, rows]) => [smId, [...rows]]));
 
