@@ -1,7 +1,8 @@
 /**
- * Which cluster this node belongs to (docs/internals/protocol.md, "The identity of a cluster"). The identity is the gid of
- * group 0, so a cluster gets one when it is bootstrapped, restored or repaired, and nobody configures it. A disk that
- * is not bound yet takes it from the first peer that it connects to, and keeps it while it learns the log.
+ * Tracks which cluster this node belongs to (docs/internals/protocol.md, "The identity of a cluster"). The id of a
+ * cluster is the gid of group 0. So nobody configures the id: a cluster gets one when it is bootstrapped, restored or
+ * repaired. A node whose disk is not bound yet adopts the id of the first peer that it connects to, and keeps that id
+ * while it learns the log.
  */
 
 import { boundStorage, type Configuration } from '@gaios/core';
@@ -11,10 +12,13 @@ import type { Affiliation } from './greeting.ts';
 import type { NodeRecordKeeper, Past } from './node-record.ts';
 import { claimedLine, NO_LOG_LINE } from './notices.ts';
 
-/** How many former ids a greeting names, since it has to stay small. */
+/** The most former cluster ids in a greeting, which has to stay small. */
 const FORMER_IDS_MAX = 8;
 
-/** Whether a node that is learning the log has not come to the repair yet that gave the other node its id. */
+/**
+ * Whether `node` is still learning the log, and has not yet reached the repair that gave `other` its present cluster
+ * id.
+ */
 export const isBeforeRepair = (node: Affiliation, other: Affiliation): boolean =>
   node.boundAt === 0 && other.formerIds.includes(node.clusterId);
 
@@ -52,30 +56,42 @@ export class ClusterIdentity {
     return repairedIds.length === 0 ? affiliation : { ...affiliation, repairedIds };
   }
 
-  /** The clusters that repairs have ended. A copy does not tell them to its peers, since it must stop nobody. */
+  /**
+   * The ids of the earlier clusters that repairs have replaced with this one. A cluster that is a copy does not send
+   * these ids to peers, since a copy must not stop the nodes of the original.
+   */
   get repairedIds(): readonly number[] {
     const eras = this.#group0()?.formerEras?.slice(-FORMER_IDS_MAX) ?? [];
     const repairs = eras.slice(eras.findLastIndex(({ plan }) => plan.startsWith(RESTORED_PLAN)) + 1);
     return repairs.map((era) => era.gid);
   }
 
-  /** Undefined unless the cluster is a copy. */
+  /** The number that marks this cluster as a copy (copies.ts). Undefined if the cluster is production. */
   get copyId(): number | undefined {
     return this.#keeper.past.copyId;
   }
 
-  /** Makes this node one of production if its cluster is the copy with this number, or turns out to be. */
+  /**
+   * Removes the mark of a copy from this node, if the mark has this number. If the node later joins a copy with this
+   * number, it does not take the mark either.
+   */
   promote(copyId: number): void {
     this.#promotedId = copyId;
     if (this.copyId === copyId) this.#keeper.change({ copyId: undefined });
   }
 
-  /** Whether this node must not bootstrap the initial groups, because a cluster exists of which its disk is no part yet. */
+  /**
+   * Whether this node must not bootstrap the initial groups. That is so if a peer has shown that the cluster already
+   * exists, and this node's disk is not bound in it yet.
+   */
   get mayNotBootstrap(): boolean {
     return this.#keeper.past.claimedBy !== undefined && this.affiliation.boundAt === 0;
   }
 
-  /** For people, while the node neither bootstraps a cluster nor reaches one. `areAllEmpty`: no peer can give it a log. */
+  /**
+   * Status lines that explain why this empty node neither bootstraps a cluster nor gets the log of one. `areAllEmpty`
+   * says that no peer has a log to give it.
+   */
   lines(areAllEmpty: boolean): readonly string[] {
     const { claimedBy } = this.#keeper.past;
     const { clusterId, hasLog } = this.affiliation;
@@ -84,17 +100,24 @@ export class ClusterIdentity {
     return clusterId === 0 ? [claimedLine(claimedBy)] : [];
   }
 
-  /** Takes the id of a peer that connects, if this node has none or a former one. Returns whether it has done so. */
+  /**
+   * Adopts the cluster id of a connecting peer, if this node has no id, or a former id of the peer's cluster. Returns
+   * whether it has adopted the id.
+   */
   join(peer: Affiliation): boolean {
     const own = this.affiliation;
     if (!peer.hasLog || (own.clusterId !== 0 && !isBeforeRepair(own, peer))) return false;
-    // The next commit comes before any data of that cluster, or together with it.
+    // The id need not be written at once. It goes with the next commit, so no data of that cluster reaches the disk
+    // before it.
     const copyId = peer.copyId === this.#promotedId ? undefined : peer.copyId;
     this.#keeper.change({ clusterId: peer.clusterId, copyId });
     return true;
   }
 
-  /** The log of another node has this node as a member, but not with this disk. */
+  /**
+   * Records that the log of another node lists this node as a member, but with another disk or none. This keeps an
+   * empty node from bootstrapping a second cluster.
+   */
   claimed(by: NonNullable<Past['claimedBy']>): void {
     if (this.affiliation.hasLog || this.#keeper.past.claimedBy !== undefined) return;
     this.#keeper.change({ claimedBy: by });

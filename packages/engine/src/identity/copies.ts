@@ -1,6 +1,7 @@
 /**
- * A cluster that an import or a repair has made is a copy, unless the operator has said that it is production (docs/backups.md,
- * "Production or a copy"). The mark is in the record of each node, and a node that joins takes it from its first peer.
+ * Marks a cluster as a copy. A cluster that an import or a repair has made is a copy, unless the operator has said that
+ * it is production (docs/backups.md, "Production or a copy"). Each node stores the mark, `copyId`, in its node record.
+ * A node that joins takes the mark from its first peer.
  */
 
 import { decodeRecord, encodeRecord } from './node-record.ts';
@@ -10,11 +11,11 @@ export const PURPOSES = ['production', 'copy'] as const;
 /** What the operator has said that an import or a repair is for. */
 export type Purpose = (typeof PURPOSES)[number];
 
-/** The mark for a cluster whose group 0 gets this gid. Undefined: it is production. */
+/** Returns the `copyId` for a cluster whose group 0 gets this gid, or undefined if the cluster is production. */
 export const copyIdFor = (purpose: Purpose | undefined, gid: number): number | undefined =>
   purpose === 'production' ? undefined : gid;
 
-/** The record of a node with this mark, in place of any that it had. */
+/** Returns the encoded node record with this `copyId` in place of any that the record had. */
 export const withCopyId = (bytes: Uint8Array, copyId: number | undefined): Uint8Array => {
   const { past, ...record } = decodeRecord(bytes);
   return past?.copyId === copyId ? bytes : encodeRecord({ ...record, past: { ...past, copyId } });

@@ -1,18 +1,25 @@
 /**
- * The history of a disk, by which a rolled-back copy is recognised (docs/internals/protocol.md, "Restored copies of a
- * disk"). Counters alone do not suffice: a copy that runs for a while passes every number that a peer remembers.
+ * The history of a disk, by which peers recognise a disk that was rolled back to an older copy
+ * (docs/internals/protocol.md, "Restored copies of a disk"). Counters of boots and commits are not enough: if the copy
+ * runs for a while, its counters overtake those that a peer remembers.
  */
 
 /** One process that has run on a disk. */
 export interface Run {
   readonly boot: number;
-  /** The wall clock at its start. It tells two processes apart that have counted the same boot on copies of one disk. */
+  /**
+   * The wall clock when the process started. It tells apart two processes that have the same boot number on copies of
+   * one disk.
+   */
   readonly startedMs: number;
-  /** The commits that it found on the disk. */
+  /** The number of commits that the disk had when the process started. */
   readonly commits: number;
 }
 
-/** What a node remembers of a peer's disk: the last process that it has heard, and that process's last commits. */
+/**
+ * What a node remembers of a peer's disk: the last process on it that the node has heard from, and the number of
+ * commits that this process last reported.
+ */
 export interface Sighting {
   readonly storageId: string;
   readonly boot: number;
@@ -21,12 +28,13 @@ export interface Sighting {
   readonly commits: number;
 }
 
-/** How many runs a disk remembers. A process that has made no commit leaves none. */
+/** How many runs a disk remembers. A process that has made no commit leaves no run on the disk. */
 export const RUNS_MAX = 16;
 
 /**
- * Whether a disk lacks something that was seen of it. `runs` end with the present process, which has `commits`. A run
- * that is missing proves nothing: it may have made no commit, or be too old to be remembered.
+ * Whether a disk lacks something that a peer has seen of it, which proves that the disk was rolled back. `runs` is the
+ * disk's history. It ends with the present process, which has reached `commits`. A gap in the history proves nothing:
+ * the missing process may have made no commit, or be too old to be remembered.
  */
 export const lacks = (runs: readonly Run[], commits: number, seen: Sighting): boolean => {
   const same = runs.find(({ boot }) => boot === seen.boot);

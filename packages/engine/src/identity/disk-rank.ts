@@ -1,25 +1,26 @@
 /**
- * How good a disk's claim is to the place of its node. Of two disks that connect as the same node, the one with the
- * higher rank stays, whichever came first.
+ * Ranks the disks that connect under the same node id. Of two such disks, the one with the higher rank stays connected,
+ * whichever came first.
  */
 
 import { boundStorage, type Configuration } from '@gaios/core';
 import type { Identity } from '@gaios/sm-base';
 
-/** No log knows the disk. It may be a member's new disk, or belong to another cluster. */
+/** The rank of a disk that no log knows. It may be a member's new disk, or belong to another cluster. */
 export const UNKNOWN = 0;
 const FORMER = -1;
 const BOUND_OUTSIDE_GROUP_0 = 1;
 
-/** This node's configurations. */
+/** The configurations of the groups that this node has. */
 export interface KnownConfigurations {
   readonly group0: Configuration | undefined;
   readonly configurations: readonly Configuration[];
 }
 
 /**
- * A disk that group 0 binds ranks by the newest version that is known to bind it. `boundAt` is the version that the peer
- * itself knows, if it is of this cluster. That counts if this node has missed the change.
+ * Returns the rank of a peer's disk. If group 0 binds the disk, the rank grows with the newest version of the
+ * configuration that is known to bind it. `boundAt` is the version that the peer itself reports, or 0 if the peer is
+ * not of this cluster. It counts if it is newer than this node's version, because this node has then missed the change.
  */
 export const rankOf = (
   { nodeId, storageId }: Identity,

@@ -1,6 +1,7 @@
 /**
- * Keeps a repair of group 0 from leaving two clusters (docs/internals/subsystems.md, "Generations"). A node of the old
- * generation stops when it reaches a node of the new one. Its record says so, and keeps it from serving after a restart.
+ * Prevents two clusters from serving after a repair of group 0 (docs/internals/subsystems.md, "Generations"). A node of
+ * the old generation stops when it reaches a node of the new generation. The node writes this to its node record, so
+ * that it does not serve after a restart either.
  */
 
 import { boundStorage, votersOf, type Configuration } from '@gaios/core';
@@ -14,7 +15,10 @@ import type { NodeRecordKeeper, Past } from './node-record.ts';
 export const supersedes = (other: Affiliation, own: Affiliation): boolean =>
   own.boundAt > 0 && other.repairedIds?.includes(own.clusterId) === true;
 
-/** Where this node has met the successor of its cluster. A repair that the node has applied since then ends the fence. */
+/**
+ * If this node is fenced, returns the address at which it has met the successor of its cluster. The fence ends when the
+ * node applies a repair itself, since that changes its cluster id.
+ */
 export const fencedBy = ({ fenced }: Past, own: Affiliation): string | undefined =>
   fenced?.clusterId === own.clusterId ? fenced.address : undefined;
 
@@ -36,7 +40,7 @@ export class Fencing {
   readonly #keeper: NodeRecordKeeper;
   readonly #cluster: ClusterIdentity;
   readonly #host: FencingHost;
-  /** When each member was last met in the generation before this node's. */
+  /** For each member that has not applied the last repair: when this node last met it. */
   readonly #unrepairedMs = new Map<number, number>();
 
   constructor(node: NodeContext, keeper: NodeRecordKeeper, cluster: ClusterIdentity, host: FencingHost) {
@@ -46,24 +50,31 @@ export class Fencing {
     this.#host = host;
   }
 
-  /** Set if this node must not serve. */
+  /** The error that says why this node must not serve, or undefined if the node is not fenced. */
   get error(): GaiosError | undefined {
     const address = fencedBy(this.#keeper.past, this.#cluster.affiliation);
     return address === undefined ? undefined : new GaiosError('NOT_A_MEMBER', fencedLine(address));
   }
 
-  /** Why this node is fenced, or else the members that run and have not applied the last repair. */
+  /**
+   * Status lines that say why this node is fenced, or else name the running members that have not applied the last
+   * repair.
+   */
   get lines(): string[] {
     const { clock, options } = this.#node;
     if (this.error !== undefined) return [this.error.message];
-    // A node that is refused dials again and again.
+    // List only members that were met recently. A refused node keeps dialling, so a member that is silent has stopped.
     const sinceMs = clock.monotonicMs() - 2 * options.tuning.transportRefusedRetryMs;
     return [...this.#unrepairedMs].flatMap(([nodeId, metMs]) =>
       metMs > sinceMs ? unrepairedLine(nodeId) : [],
     );
   }
 
-  /** `isOriginal`: this node has dialled the peer, no process of that node is up here, and its disk is no known copy. */
+  /**
+   * Handles a peer's greeting. Notes whether the peer has yet to apply a repair, and fences this node if the peer
+   * belongs to the successor of its cluster. Only a peer with `isOriginal` can fence it: this node has dialled the
+   * peer, no process with the peer's node id is up here, and the peer's disk is not known to be a copy.
+   */
   met({ nodeId, storageId }: Identity, greeting: Greeting, isOriginal: boolean): void {
     const own = this.#cluster.affiliation;
     const { group0 } = this.#host;
@@ -76,7 +87,7 @@ export class Fencing {
       this.fence(greeting.address);
   }
 
-  /** Stops this node as soon as its record says why. */
+  /** Writes the fence to the node record, and stops this node once the record is stored. */
   fence(address: string): void {
     if (this.error !== undefined) return;
     this.#keeper.change({ fenced: { clusterId: this.#cluster.affiliation.clusterId, address } });

@@ -1,13 +1,14 @@
 /**
- * Keeps a node that starts on an old disk from working with any peer until it has tried to reach all of them. If the
- * disk was rolled back, one of them may know that. Two such nodes could otherwise serve before they hear of it.
+ * Holds back all connections of a node that starts on an existing disk, until the node has tried to reach every peer.
+ * If the disk was rolled back, one of the peers may know that. Without the wait, two nodes with rolled-back disks could
+ * form a quorum and serve before they find out.
  */
 
 import type { Identity } from '@gaios/sm-base';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Due } from '../util/deadlines.ts';
 
-/** A transport does not report a dial that has failed, so its status is read this often, ms. */
+/** How often the transport's status is polled, ms. A transport has no callback for a dial that has failed. */
 const POLL_MS = 5;
 
 export class FirstDials implements Due {
@@ -15,7 +16,7 @@ export class FirstDials implements Due {
   heapIndex = -1;
   readonly #node: NodeContext;
   readonly #connected: (peer: Identity) => void;
-  /** The peers that have connected meanwhile. Undefined when the wait is over. */
+  /** The peers that have connected during the wait. Undefined when the wait is over. */
   #early: Map<number, Identity> | undefined;
   #untilMs = Infinity;
 
@@ -29,7 +30,10 @@ export class FirstDials implements Due {
     return this.#early === undefined;
   }
 
-  /** Call when the transport has its peers. A dial that gets no answer is waited for as long as a peer's silence. */
+  /**
+   * Starts the wait. Call it once the transport knows its peers. An unanswered dial is waited for at most
+   * `electionTimeoutMs`.
+   */
   start(): void {
     const nowMs = this.#node.clock.monotonicMs();
     this.#untilMs = nowMs + this.#node.options.tuning.electionTimeoutMs;

@@ -1,6 +1,7 @@
 /**
- * What a node tells a peer in each handshake about its cluster and about the two disks (docs/internals/protocol.md, "Who
- * may connect"). It is JSON, so that fields can be added.
+ * The greeting that a node sends in each handshake. It describes the sender's cluster, the sender's disk, and what the
+ * sender has seen of the receiver's disk (docs/internals/protocol.md, "Who may connect"). It is JSON, so that fields
+ * can be added.
  */
 
 import { parseJson } from '@gaios/sm-base';
@@ -13,11 +14,14 @@ export interface Affiliation {
   readonly clusterId: number;
   /** The ids that the cluster had before its last repairs. */
   readonly formerIds: readonly number[];
-  /** The last of `formerIds`, back to the latest repair of copies. Those clusters must stop. Absent: none. */
+  /**
+   * The most recent of `formerIds`, back to the last repair that was made on restored folders. A node that is still in
+   * one of these clusters must stop (fencing.ts). Absent if there are none.
+   */
   readonly repairedIds?: readonly number[] | undefined;
-  /** Set if the cluster is a copy (copies.ts). It then names no `repairedIds`. */
+  /** Set if the cluster is a copy (copies.ts). A copy sends no `repairedIds`. */
   readonly copyId?: number | undefined;
-  /** Whether the node has some of the log of group 0. Otherwise it has the id from a peer. */
+  /** Whether the node has some of the log of group 0. If it has none, any `clusterId` was adopted from a peer. */
   readonly hasLog: boolean;
   /** The version of the node's configuration of group 0, if that binds its disk. Otherwise 0. */
   readonly boundAt: number;
@@ -29,18 +33,21 @@ export interface Greeting extends Affiliation {
   readonly runs: readonly Run[];
   /** The sender knows that its disk was rolled back. */
   readonly isRolledBack: boolean;
-  /** The last disks of the receiver that the sender has met. */
+  /** What the sender has seen of the receiver's most recent disks. */
   readonly sightings: readonly Sighting[];
-  /** The sender refuses the receiver as a restored copy, and every group has a quorum without the receiver. */
+  /**
+   * The receiver may give up its disk and rebuild: the sender refuses that disk as a restored copy, and every group has
+   * a quorum without the receiver.
+   */
   readonly mayRebuild: boolean;
 }
 
-/** More than a host name and a port take. */
+/** The longest address that a greeting may have. Any host name with a port is shorter. */
 const ADDRESS_LENGTH_MAX = 300;
 
 export const encodeGreeting = (greeting: Greeting): string => JSON.stringify(greeting);
 
-/** Undefined if there is no greeting, or none that this release can read. */
+/** Parses and validates a greeting. Returns undefined if there is none, or if this release cannot read it. */
 export const decodeGreeting = (text: string | undefined): Greeting | undefined => {
   if (text === undefined) return undefined;
   try {

@@ -1,9 +1,10 @@
 /**
- * What this node says in a handshake, and what it does about the process at the other end (docs/internals/protocol.md,
- * "Who may connect"). It gathers the facts for `verdict.ts`, and carries the verdict out. Credentials do not tell clusters
- * apart, since copies of a cluster share them, and its node ids, too.
+ * Builds this node's greeting for each handshake, and decides whether the process at the other end may connect
+ * (docs/internals/protocol.md, "Who may connect"). This file gathers the facts for `verdict.ts`, and carries out the
+ * verdict. Credentials cannot tell clusters apart, since the copies of a cluster have the same credentials and node
+ * ids.
  *
- * A transport of the user's may pass on no greeting. Then only the peer's disk is judged.
+ * A user's own transport may not deliver greetings. Then only the peer's disk is judged.
  */
 
 import { isSameAddress, type Identity, type Meeting, type RefusalKind, type Verdict } from '@gaios/sm-base';
@@ -27,7 +28,10 @@ import type { RollbackDetector } from './rollback-detector.ts';
 import { judge, type Facts, type Objection } from './verdict.ts';
 
 export interface HandshakesHost extends KnownConfigurations {
-  /** The first group of the cluster that has no quorum of voters that are up, without this node. */
+  /**
+   * Returns the first group of the cluster whose live voters are not a quorum without the node `nodeId`, if there is
+   * one.
+   */
   groupThatNeeds(nodeId: number): number | undefined;
 }
 
@@ -40,7 +44,7 @@ export interface HandshakesParts {
   /** Whether the node id may connect at all. */
   readonly admits: (meeting: Meeting) => boolean;
   readonly turnedAway: TurnedAway;
-  /** Where the node is dialled: at its address in the log, or else in the options. */
+  /** Returns the address at which a node is dialled: its address in the log, or else in the options. */
   readonly addressOf: (nodeId: number) => string | undefined;
   readonly isUp: (nodeId: number) => boolean;
   /** Ends the connections to these nodes, so that they are judged anew. */
@@ -67,9 +71,12 @@ const isSameProcess = (a: Greeted, b: Greeted): boolean =>
 export class Handshakes {
   readonly #node: NodeContext;
   readonly #parts: HandshakesParts;
-  /** By node: the process that has answered the last dial, and where. */
+  /** By node id: the process that answered this node's last dial, and the address that was dialled. */
   readonly #reached = new Map<number, Greeted & { readonly address: string | undefined }>();
-  /** By node: the last process that has passed, which may still lose to one that is connected. */
+  /**
+   * By node id: the last process that passed the handshake. It may still be dropped in favour of an already connected
+   * process.
+   */
   readonly #passed = new Map<number, Greeted>();
   readonly #connected = new Map<number, Greeted>();
 
@@ -99,7 +106,8 @@ export class Handshakes {
     if (greeting === undefined) return ownDisk.isRolledBack ? this.#ownCopy : { rank: rankOf(peer, 0, host) };
     const greeted = { peer, greeting };
     if (hasDialled) this.#reached.set(peer.nodeId, { ...greeted, address: addressOf(peer.nodeId) });
-    // The peer's log has an address for this node that leads here, wherever the peer itself is.
+    // If the peer has dialled, note its claim that this node is a member, even if the peer is refused below. Wherever
+    // the peer itself is, the address that its log has for this member leads here.
     if (!hasDialled) this.#noteClaim(meeting, greeting);
     const known = greeting.isRolledBack ? `the disk of node ${peer.nodeId} is a restored copy` : undefined;
     const whyCopy = detector.refuses(peer, meeting.commits, greeting.runs) ?? known;
@@ -115,7 +123,9 @@ export class Handshakes {
     return { rank: this.#rank(greeted) };
   }
 
-  /** Judges a peer by its counters alone. Returns why it is refused as a restored copy, if it is. */
+  /**
+   * Judges a peer only by its counters of boots and commits. Returns why it is refused as a restored copy, if it is.
+   */
   refuses(peer: Identity, commits: number): string | undefined {
     const reason = this.#parts.detector.refuses(peer, commits);
     if (reason !== undefined) this.#reportCopy(peer, reason);
@@ -133,13 +143,13 @@ export class Handshakes {
     this.#connected.delete(nodeId);
   }
 
-  /** When the connected process of that node has started, by its own clock. */
+  /** Returns when the connected process of the node `nodeId` started, by that process's own clock. */
   startOf(nodeId: number): number | undefined {
     const connected = this.#connected.get(nodeId);
     return connected && startOf(connected.greeting);
   }
 
-  /** Whether that node is connected, and had no log when it connected. */
+  /** Whether the node `nodeId` is connected, and had no log when it connected. */
   isEmpty(nodeId: number): boolean {
     return this.#connected.get(nodeId)?.greeting.hasLog === false;
   }
@@ -150,7 +160,9 @@ export class Handshakes {
       for (const nodeId of byNode.keys()) if (!nodeIds.includes(nodeId)) byNode.delete(nodeId);
   }
 
-  /** Ends the connections that would not be made now. Call it when the log has told more of the members. */
+  /**
+   * Ends the connections that a new handshake would refuse. Call it when this node has learned more about the members.
+   */
   review(): void {
     const own = this.#parts.cluster.affiliation;
     this.#reconnect((each) => areStrangers(own, each.greeting) || this.#isElsewhere(each));
@@ -166,12 +178,14 @@ export class Handshakes {
     const { peer, greeting } = greeted;
     const { nodeId } = peer;
     this.#noteClaim(meeting, greeting);
-    // A peer that had no cluster when it connected may have joined another one since.
+    // If this node adopts the peer's cluster id, repeat the handshakes with all other peers. A peer that had no cluster
+    // when it connected may have joined a different cluster since.
     if (cluster.join(greeting)) this.#reconnect((each) => each.peer.nodeId !== nodeId);
     this.#passed.set(nodeId, greeted);
     const first = this.#connected.get(nodeId);
     if (first === undefined || isSameProcess(first, greeted)) return;
-    // The first process may have ended unnoticed. Then it is down within an election timeout.
+    // Report a second process only if the node is still up after two election timeouts. The first process may have
+    // ended unnoticed, and then counts as down within one election timeout.
     const { clock, options } = this.#node;
     const sureAtMs = clock.monotonicMs() + 2 * options.tuning.electionTimeoutMs;
     const isShown = (): boolean => clock.monotonicMs() >= sureAtMs && isUp(nodeId);
@@ -180,7 +194,8 @@ export class Handshakes {
 
   #noteClaim({ peer, introduction }: Meeting, { hasLog }: Greeting): void {
     if (!hasLog || introduction === undefined) return;
-    // A disk that the peer's log binds is an initial voter, which may have to finish the bootstrap.
+    // Ignore the claim if the peer's log binds this very disk. This node is then an initial voter, and may have to
+    // finish the bootstrap.
     if (introduction.groups.some(({ storageId }) => storageId === this.#node.self.storageId)) return;
     this.#parts.cluster.claimed({ nodeId: peer.nodeId, address: introduction.address });
   }
@@ -215,7 +230,8 @@ export class Handshakes {
   }
 
   #diskOf(greeted: Greeted): Facts['disk'] {
-    // Group 0 never takes a disk back, whatever the peer's own log says.
+    // First rank the disk without the peer's `boundAt`. Group 0 never takes a removed disk back, whatever the peer's
+    // log says.
     if (rankOf(greeted.peer, 0, this.#parts.host) < UNKNOWN) return 'removed';
     return this.#rank(greeted) === UNKNOWN ? 'unknown' : 'bound';
   }
@@ -229,7 +245,10 @@ export class Handshakes {
     return isNewer && isSameAddress(introduction?.address, greeting.address) ? 'moved' : 'elsewhere';
   }
 
-  /** Notes the objection for the status, and returns what the peer is told. `whyCopy` goes with `copy`. */
+  /**
+   * Records the objection for the status, and returns the refusal for the peer. `whyCopy` is the reason for the
+   * objection `copy`.
+   */
   #refuse(objection: Objection, { isRefused }: Meeting, { peer, greeting }: Greeted, whyCopy = ''): Refusal {
     const { cluster, turnedAway, addressOf } = this.#parts;
     const { nodeId } = peer;
@@ -241,7 +260,7 @@ export class Handshakes {
     };
     const refusals: Record<Objection, () => Refusal> = {
       'other cluster': () => {
-        // The peer's refusal has a line of its own.
+        // If the peer refuses this node as well, add no status line, since that refusal already has one.
         if (!isRefused) turnedAway.add(nodeId, 'other-cluster', strangerLine(nodeId, claimed));
         const reason = `node ${self} belongs to a different cluster: ${cluster.affiliation.clusterId}, not ${greeting.clusterId}`;
         return refusal('other-cluster', reason);
@@ -280,7 +299,10 @@ export class Handshakes {
       this.#node.telemetry.emit('copyRefused', { peer: { nodeId, storageId, boot }, reason });
   }
 
-  /** Whether nothing but its node id says that the peer is a member. A node without an address here is not admitted. */
+  /**
+   * Whether the peer uses a member's node id, but is not at that member's address and has an unknown disk. A node id
+   * for which this node has no address is left to the admission (peers/admission.ts).
+   */
   #isElsewhere(greeted: Greeted): boolean {
     const isMember = this.#parts.addressOf(greeted.peer.nodeId) !== undefined;
     return isMember && !this.#isAtAddress(greeted) && this.#rank(greeted) === UNKNOWN;

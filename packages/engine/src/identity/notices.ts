@@ -1,7 +1,7 @@
 /**
- * Messages about disks and nodes that are not accepted: which peers refuse this node, whom this node refuses, replaced
- * disks, and removed nodes. A message may appear on a clone or on a node of another cluster. So if it advises a step
- * that makes a process a member, it says so.
+ * The messages about disks and nodes that are not accepted: which peers refuse this node, which peers this node
+ * refuses, replaced disks, and removed nodes. A message may also appear on a clone, or on a node of another cluster. So
+ * if a message advises a step that makes a process a member, it must warn of that effect.
  */
 
 import { isSameAddress, printable, type LogStorage, type RefusalKind } from '@gaios/sm-base';
@@ -12,7 +12,10 @@ import type { Past } from './node-record.ts';
 
 type Tell = (nodeId: number, reason: string, kind: RefusalKind) => void;
 
-/** Says what `gaios member move` does, which is all that stands between another cluster's node and this cluster's data. */
+/**
+ * Advises `gaios member move`, and spells out its effect. That warning is all that keeps an operator from giving this
+ * cluster's data to a node of another cluster.
+ */
 const moveAdvice = (nodeId: number, address: string): string =>
   `If node ${nodeId} has moved, run \`gaios member move ${nodeId} ${address}\`. That makes the process at this address a member, and gives it the cluster's data`;
 
@@ -38,8 +41,8 @@ export class Refusals {
   }
 
   /**
-   * Reports each reason once, although the connection is tried again and again. `isAdvised`: another line says what to
-   * do.
+   * Records that a peer has refused this node. Each reason is reported once, although the connection is retried again
+   * and again. With `isAdvised`, no advice is added, because another status line already says what to do.
    */
   refused(nodeId: number, reason: string, kind: RefusalKind, isAdvised = false): void {
     const advice = isAdvised ? undefined : ADVICE[kind]?.(this.#nodeId);
@@ -58,12 +61,15 @@ export class Refusals {
     for (const nodeId of this.#reasons.keys()) if (!nodeIds.includes(nodeId)) this.#reasons.delete(nodeId);
   }
 
-  /** Why that peer refuses this node, if it does. */
+  /** Returns why the peer `nodeId` refuses this node, if it does. */
   reasonOf(nodeId: number): string | undefined {
     return this.#reasons.get(nodeId)?.line;
   }
 
-  /** A line for people about each peer that refuses this node, or about each refusal of one kind. */
+  /**
+   * Returns a status line for each peer that refuses this node. With `wanted`, it returns only the refusals of that
+   * kind.
+   */
   linesOf(wanted?: RefusalKind): readonly string[] {
     return [...this.#reasons].flatMap(([nodeId, { line, kind }]) =>
       kind === (wanted ?? kind) ? `node ${nodeId} refuses this node: ${line}` : [],
@@ -81,20 +87,22 @@ interface Report {
   untilMs: number;
 }
 
-/** The processes that this node refuses, for as long as they keep trying. */
+/**
+ * Lists the processes that this node refuses, for the status. An entry stays for as long as its process keeps trying.
+ */
 export class TurnedAway {
   readonly #nowMs: () => number;
   readonly #lastsMs: number;
-  /** By node and kind. */
+  /** The reports, keyed by node id and kind of refusal. */
   readonly #reports = new Map<string, Report>();
 
-  /** `lastsMs` is longer than a refused node waits before it tries again. */
+  /** `lastsMs` is how long a report stays. It must be longer than a refused node waits before it tries again. */
   constructor(nowMs: () => number, lastsMs: number) {
     this.#nowMs = nowMs;
     this.#lastsMs = lastsMs;
   }
 
-  /** Returns whether the line is new. */
+  /** Adds a report about a refused process, or renews it. Returns whether the line is new. */
   add(nodeId: number, kind: RefusalKind, line: string, isShown = (): boolean => true): boolean {
     const nowMs = this.#nowMs();
     for (const [key, { untilMs }] of this.#reports) if (untilMs <= nowMs) this.#reports.delete(key);
@@ -110,7 +118,10 @@ export class TurnedAway {
     return (this.#reports.get(`${nodeId} ${kind}`)?.untilMs ?? -Infinity) > this.#nowMs();
   }
 
-  /** Some process of the node has connected. Any other is reported again at its next try. */
+  /**
+   * Drops the reports about a node, because one of its processes has connected. Any other process with that node id is
+   * reported again at its next attempt.
+   */
   forget(nodeId: number): void {
     for (const [key, report] of this.#reports) if (report.nodeId === nodeId) this.#reports.delete(key);
   }
@@ -126,14 +137,19 @@ export class TurnedAway {
 export const strangerLine = (nodeId: number, address: string): string =>
   `a process at ${address} that calls itself node ${nodeId} belongs to a different cluster, and is refused. Either one cluster has an address of the other, or one of the two processes runs on the wrong data folder`;
 
-/** For a peer that has passed the handshake without a greeting. Each ignores what the other says. */
+/**
+ * The status line for a peer of another cluster that got through the handshake because it sent no greeting. The two
+ * nodes ignore each other's messages.
+ */
 export const foreignGroupLine = (nodeId: number, groupIdx: number): string =>
   `node ${nodeId} belongs to a different cluster (group ${groupIdx}): either that node or this node is running on the wrong data folder`;
 
 export const secondProcessLine = (nodeId: number, address: string): string =>
   `a second process, whose options name ${address}, tries to connect as node ${nodeId}, and is refused. It may be a clone or a replaced computer, or it may belong to another cluster. Stop it, or correct its \`nodes\` option`;
 
-/** `hasLog`: the address that this node knows is from the log, and not from its options. */
+/**
+ * The status line for a process at the wrong address. `hasLog` says that `known` is from the log, not from the options.
+ */
 export const elsewhereLine = (
   nodeId: number,
   { claimed, known }: { readonly claimed: string; readonly known: string },
@@ -149,7 +165,10 @@ const REPAIR_ADVICE =
 const ANEW_ADVICE =
   'To begin a new cluster on purpose, stop all nodes, and start the initial voters on new folders';
 
-/** `groupIdx` is a group that has no quorum without that node. */
+/**
+ * The status line for a peer whose disk is a restored copy. `groupIdx` is a group that has no quorum without that peer,
+ * if any.
+ */
 export const copyLine = (nodeId: number, reason: string, groupIdx: number | undefined): string =>
   groupIdx === undefined
     ? `node ${nodeId} is refused here: ${reason}`
@@ -161,11 +180,17 @@ export const doubtLine = (nodeId: number, address: string): string =>
 export const leftOutLine = (nodeId: number, address: string): string =>
   `node ${nodeId} at ${address} is no member any more, and is refused. Its folder may hold writes that this cluster has lost in a repair or rollback. Stop the process at ${address}, and keep its folder`;
 
-/** `nodeIds`: the voters that run on another disk than the bound one. The other voters are no quorum. */
+/**
+ * The status line for a group that has lost its quorum to new disks. `nodeIds` are the voters that run on another disk
+ * than the bound one.
+ */
 export const lostQuorumLine = (groupIdx: number, nodeIds: readonly number[]): string =>
   `group ${groupIdx} cannot get a leader, because too many of its voters run on new disks, which have no vote: node ${nodeIds.join(', ')}. If their old folders exist, start them on those. Otherwise stop all nodes, and run \`gaios repair plan\` on their folders, which may lose writes (docs/recovery.md, "A quorum is lost for good"). ${ANEW_ADVICE}`;
 
-/** `mayRebuild`: the storage can give up its disk. */
+/**
+ * The status line for a node whose own disk was rolled back. `mayRebuild` says that the storage can set the disk aside
+ * by itself.
+ */
 export const rolledBackLine = (
   self: number,
   { nodeId }: NonNullable<Past['rolledBack']>,
@@ -185,7 +210,7 @@ export const claimedLine = ({ nodeId, address }: NonNullable<Past['claimedBy']>)
     `this node has no data, and bootstraps no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. If most of its voters have lost their disks, it needs a repair first. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`,
   );
 
-/** For a node that has met its cluster, but has learned nothing from it. */
+/** The status line for an empty node that has met its cluster, but has got no log from any peer. */
 export const NO_LOG_LINE = `this node has no data, and bootstraps no cluster, because it has met a cluster that exists. None of its peers has that cluster's data. If a folder with the data is left, start its node. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`;
 
 /**
@@ -211,7 +236,10 @@ export const wasBound = (configurations: readonly Configuration[], storageId: st
       [...members, ...outgoing].some((each) => each.storageId === storageId),
   );
 
-/** The other nodes first dial the address on record in the log. An outdated one delays them, and misleads new nodes. */
+/**
+ * Returns a warning for each address that the log has for this node and that differs from the options. The other nodes
+ * dial the address in the log first, so an outdated address delays them, and misleads new nodes.
+ */
 export const movedLines = (
   { nodeId, address }: NodeAddress,
   configurations: readonly Configuration[],
@@ -226,13 +254,17 @@ export const movedLines = (
 };
 
 /**
- * Must be shorter than 123 bytes, which is the limit for the reason of a closed connection. The refused node knows it by its
- * first sentence (membership/own-removal.ts), so that must stay the same in every release.
+ * The reason with which a removed node is refused. It must be shorter than 123 bytes, the limit for the reason of a
+ * closed connection. The refused node recognizes it by its first sentence (membership/own-removal.ts), so that sentence
+ * must stay the same in every release.
  */
 export const removedReason = (nodeId: number): string =>
   `node ${nodeId} is removed. To add it again, ${emptyFolderAdvice(nodeId)}`;
 
-/** What a node is told that is a member of no group here. If its disk was bound once, a change or a repair has removed it. */
+/**
+ * Returns the reason for refusing a node that is in none of this node's groups, if its disk was once bound. A change or
+ * a repair has then removed the node. Otherwise returns undefined.
+ */
 export const whyRemoved = (
   configurations: readonly Configuration[],
   { nodeId, storageId }: { readonly nodeId: number; readonly storageId: string },

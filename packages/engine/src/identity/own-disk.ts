@@ -1,6 +1,7 @@
 /**
- * The history of this node's disk, and what follows if a member shows that the disk was rolled back (docs/recovery.md, "A
- * disk that was rolled back"): the node stops for good on this disk, and gives it up once the others can do without it.
+ * Keeps the history of this node's disk, and reacts if a member proves that the disk was rolled back (docs/recovery.md,
+ * "A disk that was rolled back"). The node then never serves on this disk again. Once the other nodes have a quorum
+ * without it, the node sets the disk aside, so that it can rebuild.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -11,7 +12,10 @@ import type { Affiliation } from './greeting.ts';
 import type { NodeRecordKeeper } from './node-record.ts';
 import { rolledBackLine, SET_ASIDE_LINE } from './notices.ts';
 
-/** A member that is refused dials again within `transportRefusedRetryMs`. The rest is for a busy computer. */
+/**
+ * How long `awaitRebuild` waits, as a multiple of `transportRefusedRetryMs`. A refused member dials again within that
+ * interval, and the extra half allows for a busy computer.
+ */
 const DIALS_AWAITED = 1.5;
 const POLL_MS = 50;
 
@@ -23,7 +27,7 @@ export interface OwnDiskHost {
 }
 
 export class OwnDisk {
-  /** The last is this process. */
+  /** The last processes that have run on this disk, oldest first. The last entry is the present process. */
   readonly runs: readonly Run[];
   readonly #node: NodeContext;
   readonly #keeper: NodeRecordKeeper;
@@ -53,9 +57,10 @@ export class OwnDisk {
   }
 
   /**
-   * Stops the groups before they do anything, if an earlier process was shown the rollback. In the generations that a
-   * repair has begun since, the disk has forgotten nothing. Neither have those of its peers: a repair takes such a disk
-   * only together with others that were rolled back.
+   * Stops the groups before they do anything, if an earlier process has recorded that this disk was rolled back. If a
+   * repair has begun a new generation since, the finding is cleared instead, because the disk has forgotten nothing of
+   * that generation. What was seen of the peers' disks is cleared too: a repair accepts a rolled-back disk only
+   * together with other disks that were rolled back.
    */
   start({ formerIds }: Affiliation): void {
     const { rolledBack } = this.#keeper.past;
@@ -66,8 +71,9 @@ export class OwnDisk {
   }
 
   /**
-   * Holds up the start of a node whose disk was rolled back, until the members have dialled it. Its program may end at its
-   * first call, which fails. Without this wait, no process would live long enough to hear that it may rebuild.
+   * Delays the start of a node whose disk was rolled back, until the members have had time to dial it. The user's
+   * program may exit at its first call, which fails. Without this wait, no process would live long enough to hear that
+   * it may rebuild.
    * @throws GaiosError DISK_ROLLED_BACK if the next start rebuilds
    */
   async awaitRebuild(): Promise<void> {
@@ -78,7 +84,10 @@ export class OwnDisk {
     if (this.#isSetAside) throw new GaiosError('DISK_ROLLED_BACK', SET_ASIDE_LINE);
   }
 
-  /** The sighting that this disk does not live up to, if there is one. */
+  /**
+   * Returns a peer's sighting that proves a rollback, because this disk lacks what the peer saw. Undefined if there is
+   * none.
+   */
   evidenceIn(sightings: readonly Sighting[]): Sighting | undefined {
     const { self, storage } = this.#node;
     return sightings.find(
@@ -86,7 +95,7 @@ export class OwnDisk {
     );
   }
 
-  /** A member has shown that this disk was rolled back. */
+  /** Records a member's proof that this disk was rolled back, and stops all groups. */
   shown(nodeId: number, seen: Sighting, { clusterId }: Affiliation): void {
     if (this.isRolledBack) return;
     this.#keeper.change({ rolledBack: { nodeId, seen, clusterId } });
@@ -94,7 +103,10 @@ export class OwnDisk {
     this.#stop();
   }
 
-  /** A member says that the others have a quorum, so the next start may begin with an empty disk. */
+  /**
+   * Sets the rolled-back disk aside and stops the node, so that the next start begins with an empty disk. It is called
+   * when a member says that the other nodes have a quorum.
+   */
   rebuild(): void {
     const { storage, telemetry } = this.#node;
     if (!this.isRolledBack || this.#isSetAside || storage.setAside === undefined) return;

@@ -1,8 +1,9 @@
 /**
- * Lets a node with fixed `nodes` ask its peers who they are before its engine runs, as a node with `discover` asks the
- * discovered addresses. The question is an ordinary handshake, so it works with every transport.
+ * Lets a node with fixed `nodes` ask its peers who they are, before its engine runs. A node with `discover` asks the
+ * discovered addresses in the same way. The question is an ordinary handshake, so it works with every transport.
  *
- * A transport is started only once. So this class starts it, and stands in for it when the engine takes over.
+ * A transport can be started only once. So this class starts the transport, and the engine later uses this class as its
+ * transport.
  */
 
 import type { Configuration } from '@gaios/core';
@@ -31,7 +32,7 @@ export interface InquiryParts {
   readonly clock: Clock;
   /** This node's address, according to its options. */
   readonly address: string;
-  /** How long a silent host is waited for, and how long the others then have to correct their answers. */
+  /** How long `askAll` waits for a silent host. The peers then have `roundMs` to correct their answers. */
   readonly timeoutMs: number;
   readonly roundMs: number;
 }
@@ -44,7 +45,10 @@ export class PeerInquiry implements Transport {
   #answers = new Map<number, AnsweringNode>();
   #greet: (nodeId: number) => string = () => '';
   #isStarted = false;
-  /** This node sends no heartbeat meanwhile, so no peer takes it for up. */
+  /**
+   * The handlers in use until the engine takes over. This node sends no heartbeats until then, so no peer counts it as
+   * up.
+   */
   #handlers: TransportHandlers = {
     onMessage: ignore,
     onPeerUp: ignore,
@@ -69,7 +73,7 @@ export class PeerInquiry implements Transport {
     this.#parts = parts;
   }
 
-  /** Sets what this node says of itself. Call it before `askAll`, and again when the disk has changed. */
+  /** Sets the greeting that this node sends. Call it before `askAll`, and again when the disk has changed. */
   introduceAs(record: StoredRecord, group0: Configuration | undefined): void {
     const { storage, clock, address } = this.#parts;
     const keeper = new NodeRecordKeeper(record, ignore);
@@ -89,8 +93,9 @@ export class PeerInquiry implements Transport {
   }
 
   /**
-   * Dials the peers, and waits for each of them. A silent host takes seconds, in which much can change. So all are then
-   * dialled again, and have one round to correct their answers. Rejects as `Transport.start` does.
+   * Dials the peers, and returns their answers. Waiting for a silent host takes seconds, in which the other answers can
+   * become outdated. So all peers are then dialled again, and have `roundMs` to correct their answers. Rejects as
+   * `Transport.start` does.
    */
   async askAll(peers: readonly PeerAddress[]): Promise<AnsweringNode[]> {
     const { transport, timeoutMs, roundMs } = this.#parts;
@@ -105,7 +110,7 @@ export class PeerInquiry implements Transport {
 
   async start(_self: Identity, handlers: TransportHandlers): Promise<void> {
     await this.#startOnce();
-    // The engine has judged none of these connections.
+    // Close the connections of the inquiry, because the engine has not judged any of them.
     this.#parts.transport.setPeers([]);
     this.#handlers = handlers;
   }

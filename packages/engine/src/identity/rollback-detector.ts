@@ -1,16 +1,17 @@
 /**
- * Remembers the last process and the number of commits of each peer's disk, also across restarts, and recognises a disk
- * that comes with less (docs/internals/protocol.md, "Restored copies of a disk").
+ * Detects peers whose disk was rolled back (docs/internals/protocol.md, "Restored copies of a disk"). It remembers the
+ * last process and the number of commits of each peer's disk, also across restarts, and refuses a disk that reports
+ * less.
  *
- * A peer reports its boot and its durable commits when it connects, and the commits in each heartbeat. Neither number
- * decreases as long as the disk is the same, even after `kill -9` or a power failure, because only what is durable is
- * reported. A disk that reports less is therefore an older copy, and has forgotten votes. So is a disk whose history
- * lacks what was seen, however far its numbers have run on since.
+ * A peer reports its boot number and its durable commits when it connects, and the commits in each heartbeat. Neither
+ * number decreases as long as the disk is the same, even after `kill -9` or a power failure, because only what is
+ * durable is reported. A disk that reports less is therefore an older copy, and has forgotten votes. The same holds for
+ * a disk whose history lacks what was seen of it, however high its numbers have grown since.
  *
- * The numbers here may be too low but must never be too high. A new boot is written at once, although nothing waits for
- * it. Commits are written now and then with a commit that is made anyway, and when the peer goes down. The latest
- * heartbeat of a process decides: if it reports less than an earlier one, the earlier number was wrong and must not
- * keep the disk out.
+ * The remembered numbers may be too low, but must never be too high. A new boot number is written at once, although
+ * nothing waits for that write. The commits are written now and then, and when the peer goes down, as part of a commit
+ * that this node makes anyway. The latest heartbeat of a process decides: if it reports less than an earlier heartbeat,
+ * the earlier number was wrong, and must not lock the disk out.
  */
 
 import type { PairMessageOf } from '@gaios/master';
@@ -19,27 +20,30 @@ import { lacks, type Run, type Sighting } from './disk-history.ts';
 import type { NodeRecordKeeper } from './node-record.ts';
 
 /**
- * Disks that are remembered, at about 54 bytes each. Each node has one, and some were replaced. The disk that connected
- * longest ago is forgotten first.
+ * The most disks that are remembered, at about 54 bytes each. They include the present disk of each node, and replaced
+ * disks. The disk that connected longest ago is forgotten first.
  */
 const DISKS_MAX = 512;
 /** When a disk has this many more commits than were written, the record is added to the next commit. */
 const COMMITS_COARSE = 256;
-/** How many disks of a peer a greeting names. The one that is bound may not be the last that was tried. */
+/**
+ * The most disks of one peer that a greeting lists. One is not enough, since the peer's bound disk may not be the last
+ * disk with which it connected.
+ */
 const SIGHTINGS_MAX = 3;
 
 type Heartbeat = Pick<PairMessageOf<'Heartbeat'>, 'seq' | 'commits'>;
 
 export class RollbackDetector {
   readonly #keeper: NodeRecordKeeper;
-  /** The latest heartbeat of each disk's present boot. */
+  /** By disk: the highest sequence number of a heartbeat from the disk's present boot. */
   readonly #seqs = new Map<string, number>();
 
   constructor(keeper: NodeRecordKeeper) {
     this.#keeper = keeper;
   }
 
-  /** The disks of this node that were met last. */
+  /** Returns what this node has seen of the most recent disks of the peer `nodeId`. */
   sightingsOf(nodeId: number): Sighting[] {
     return [...this.#keeper.disks.values()]
       .filter((disk) => disk.nodeId === nodeId)
@@ -47,20 +51,21 @@ export class RollbackDetector {
       .map(({ storageId, boot, startedMs, commits }) => ({ storageId, boot, startedMs, commits }));
   }
 
-  /** Whether a disk of this node is remembered. */
+  /** Whether any disk of the peer `nodeId` is remembered. */
   hasMet(nodeId: number): boolean {
     return this.sightingsOf(nodeId).length > 0;
   }
 
   /**
-   * Returns why a peer is refused as a restored copy, if it is. It is judged by its `runs` if it has told them, and
-   * otherwise by its counters. The peer is not remembered here, but by its heartbeats, which arrive only where both
-   * sides have let each other in. So a copy that is refused does not replace the evidence against it.
+   * Returns why a peer is refused as a restored copy, if it is. The peer is judged by its `runs` if it has sent them,
+   * and otherwise by its counters. This method records nothing. Only heartbeats update the record, and they arrive only
+   * after both sides have accepted each other. So a refused copy cannot overwrite the evidence against it.
    */
   refuses(peer: Identity, commits: number, runs?: readonly Run[]): string | undefined {
     const seen = this.#keeper.disks.get(peer.storageId);
     if (seen === undefined) return undefined;
-    // Heartbeats of the present process may have overtaken its hello, so its history is judged without its commits.
+    // If the peer has sent its runs, ignore the commits in its handshake (hence Infinity). Heartbeats of the same
+    // process may have overtaken the handshake, and reported more.
     const isCopy = runs ? lacks(runs, Infinity, seen) : peer.boot < seen.boot || commits < seen.commits;
     // The reason must fit into a close frame: 123 bytes.
     return isCopy
@@ -80,7 +85,8 @@ export class RollbackDetector {
     if (boot < seen.boot) return;
     const lastSeq = this.#seqs.get(storageId) ?? seq;
     this.#seqs.set(storageId, Math.max(seq, lastSeq));
-    // A lower number counts only if it was sent later. The heartbeat may have been delayed.
+    // Accept a lower number only from a heartbeat that was sent later. An earlier heartbeat may merely have been
+    // delayed.
     if (commits === seen.commits || (commits < seen.commits && seq <= lastSeq)) return;
     disks.set(storageId, { ...seen, commits, startedMs: seen.startedMs ?? startedMs });
     const further = commits - this.#keeper.writtenCommits(storageId);
@@ -88,7 +94,8 @@ export class RollbackDetector {
   }
 
   /**
-   * The node is down. Its last commits are written with the next commit, since no heartbeat will cause that any more.
+   * Handles a peer that has gone down. Its last number of commits is stored with the next commit, since no further
+   * heartbeat will trigger that.
    */
   gone(nodeId: number): void {
     for (const disk of this.#keeper.disks.values()) {

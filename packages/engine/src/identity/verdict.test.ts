@@ -5,7 +5,7 @@ import { judge, type Facts, type Judgement } from './verdict.ts';
 
 const BOTH = [false, true];
 
-/** A fact that is added without its values does not compile. */
+/** All possible values of each fact. The type makes the test fail to compile if a fact is added without its values. */
 const VALUES: { readonly [K in keyof Facts]: readonly Facts[K][] } = {
   cluster: ['same', 'other', 'repaired', 'left out'],
   disk: ['bound', 'unknown', 'removed'],
@@ -30,7 +30,7 @@ const situations = Object.entries(VALUES)
   )
   .map((facts): Situation => Object.assign(facts as Facts, judge(facts as Facts)));
 
-/** Fails if the rule is broken, or if it applies nowhere. */
+/** Expects `holds` in every situation in which `applies` is true. It also fails if there is no such situation. */
 const expectAlways = (applies: (each: Situation) => boolean, holds: (each: Situation) => boolean): void => {
   const some = situations.filter(applies);
   expect(some.length).toBeGreaterThan(0);
@@ -128,12 +128,12 @@ test('sound disks pass: a bound one from anywhere, and a new one at its address'
 });
 
 test('no advice harms a cluster that serves', () => {
-  // The status then advises moving the member to the peer's address.
+  // With the objection `elsewhere`, the status advises moving the member to the peer's address.
   expectAlways(
     ({ objection }) => objection === 'elsewhere',
     ({ up, hasLog, cluster }) => up === 'none' && hasLog && (cluster === 'same' || cluster === 'repaired'),
   );
-  // The status then says that this node may have to be stopped.
+  // With the objection `doubt`, the status says that this node may have to be stopped.
   expectAlways(
     ({ objection }) => objection === 'doubt',
     ({ disk, hasSeenMore }) => disk !== 'removed' && hasSeenMore,

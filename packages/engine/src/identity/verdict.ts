@@ -6,19 +6,26 @@
 /** What this node knows when it meets a process that has sent a greeting. */
 export interface Facts {
   /**
+   * How the peer's cluster relates to this node's.
+   *
    * - `same`: the peer is of this cluster, or one of the two nodes belongs to none yet.
-   * - `repaired`: this node's disk is not bound, and a repair has made the peer's cluster from this one.
-   * - `left out`: a repair has made this cluster from the peer's, without the peer.
+   * - `repaired`: this node's disk is not bound, and a repair has made the peer's cluster from this node's cluster.
+   * - `left out`: a repair has made this cluster from the peer's cluster, without the peer.
    */
   readonly cluster: 'same' | 'other' | 'repaired' | 'left out';
-  /** Whether a log binds the peer's disk. `removed`: group 0 has dropped it here, and no other group binds it. */
+  /**
+   * Whether a log binds the peer's disk. `removed`: this node's log of group 0 has dropped the disk, and no other group
+   * binds it.
+   */
   readonly disk: 'bound' | 'unknown' | 'removed';
   /**
-   * Where the peer is. The first that applies counts.
+   * Where the peer is. The first case that applies counts.
    *
-   * - `at its address`: where this node dials it.
-   * - `as in the options`: where the `nodes` option has it. The options are newer if all nodes have moved at once.
-   * - `moved`: where its own log has it, which is newer. A log that was rolled back may lack a move or an addition.
+   * - `at its address`: the peer is at the address that this node dials.
+   * - `as in the options`: the peer is at its address in the `nodes` option. The options are newer than the log if all
+   *   nodes have moved at once.
+   * - `moved`: the peer is at the address in its own log, which is newer than this node's. This node's log may lack a
+   *   move or an addition if it was rolled back.
    */
   readonly place: 'at its address' | 'as in the options' | 'moved' | 'elsewhere';
   /** This node has an address for the peer's node id. */
@@ -46,20 +53,23 @@ export type Objection =
   | 'other cluster'
   | 'copy'
   | 'own copy'
-  /** The peer has seen more of this disk, but may be a clone. */
+  /** The peer has seen a later state of this node's disk, but is not believed, because it may be a clone. */
   | 'doubt'
   /** The cluster has gone on without the peer, and may lack writes that the peer has. */
   | 'removed'
   | 'second process'
-  /** An unknown disk is not at the address in the log. */
+  /** The peer has an unknown disk, and is not at the member's address in the log. */
   | 'elsewhere'
   /** This node has no log, and its options have another address for the peer. */
   | 'not as in the options';
 
 export interface Judgement {
-  /** Undefined: the peer passes. */
+  /** Why the peer is refused. Undefined if the peer may connect. */
   readonly objection: Objection | undefined;
-  /** `stop`: the node neither votes nor serves on this disk. `give up`: it also rebuilds on an empty one. */
+  /**
+   * What becomes of this node's disk. `stop`: the node neither votes nor serves on it. `give up`: the node also
+   * rebuilds on an empty disk.
+   */
   readonly ownDisk: 'keep' | 'stop' | 'give up';
 }
 
@@ -68,13 +78,16 @@ export const judge = (facts: Facts): Judgement => {
   return { objection: objectionTo(facts, ownDisk), ownDisk };
 };
 
-/** A repair may also have made a second cluster from copies of the folders. That one runs at other addresses. */
+/**
+ * Whether the peer belongs to another cluster. A repaired cluster counts as another one if it runs at other addresses,
+ * because the repair may have been made on copies of the folders.
+ */
 const isStranger = ({ cluster, place }: Facts): boolean =>
   cluster === 'repaired' ? place === 'moved' || place === 'elsewhere' : cluster !== 'same';
 
 /**
- * Whether this node believes what the peer says about this node's disk. The clones of a whole cluster have its identity
- * and its disks, and have met each other's later boots. They must not be able to stop the original.
+ * Whether this node believes what the peer says about this node's disk. Clones of a whole cluster have the original's
+ * cluster id and disk ids, and have seen later boots of each other. They must not be able to stop the original.
  */
 const isWitness = (facts: Facts): boolean => {
   const { disk, place, isNamed, up, isCopy } = facts;
@@ -86,7 +99,8 @@ const ownDiskAfter = (facts: Facts): Judgement['ownDisk'] => {
   const { isRolledBack, hasSeenMore, offersRebuild, hasDialled } = facts;
   if (!isWitness(facts)) return isRolledBack ? 'stop' : 'keep';
   if (!isRolledBack && !hasSeenMore) return 'keep';
-  // A clone must not take the place of its original, so only the process that the member reaches may rebuild.
+  // Give up the disk only if the member has dialled this process, which shows that the process is at the node's real
+  // address. A clone must not rebuild, and so take the place of its original.
   return offersRebuild && !hasDialled ? 'give up' : 'stop';
 };
 
@@ -96,9 +110,10 @@ const objectionTo = (facts: Facts, ownDisk: Judgement['ownDisk']): Objection | u
   if (facts.isCopy) return 'copy';
   if (ownDisk !== 'keep') return 'own copy';
   if (facts.hasSeenMore) return disk === 'removed' ? 'removed' : 'doubt';
-  // A node that has no address here is left to the admission.
+  // Raise no objection to a node id that has no address here. The admission decides about it (peers/admission.ts).
   if (!isMember || disk !== 'unknown' || place === 'at its address') return undefined;
-  // The peer may be the one with the log, and must not be advised to move. Nor must a member that is running.
+  // Use the objection `elsewhere`, whose advice is to move the member, only as the last resort. That advice would be
+  // wrong if this node has no log, since the peer may have the real one, and also if the member is running.
   if (!hasLog) return 'not as in the options';
   return up === 'none' ? 'elsewhere' : 'second process';
 };

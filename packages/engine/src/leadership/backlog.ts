@@ -1,9 +1,10 @@
 /**
- * Measures whether the machines of one replica lag behind its log. It notes the last chosen instance, and counts the checks
- * until that instance is executed.
+ * Measures whether the state machines of one replica lag behind its log. It notes the last chosen instance, and counts
+ * the periodic checks until that instance is executed.
  *
- * A check counts only if execution has advanced since the one before. So a single long pause is no lag: a migration, a
- * checkpoint that blocks its group, or a process that did not run. A pause that does not end is a stall (execution/stalls.ts).
+ * A check counts only if execution has advanced since the previous check. So a single long pause is not a lag, whether
+ * it comes from a migration, a checkpoint that blocks its group, or a process that did not run. A pause that does not
+ * end is a stall (execution/stalls.ts).
  */
 
 export interface ExecutionProgress {
@@ -19,7 +20,7 @@ export const CHECKS = 4;
 
 export class Backlog {
   lags = false;
-  /** What was available one check before the last. */
+  /** The value that `availableUpTo` had at the check before the last one. */
   recentUpTo = 0;
   #seen: ExecutionProgress;
   #target: number;
@@ -30,7 +31,10 @@ export class Backlog {
     this.#target = progress.availableUpTo;
   }
 
-  /** A lag ends only when it is below half of the limit, so that a replica near the limit does not change back and forth. */
+  /**
+   * Updates `lags`. A lag ends only when the delay has fallen below half of the limit, so that a replica near the limit
+   * does not flip back and forth.
+   */
   check(progress: ExecutionProgress): void {
     const [before, now] = [this.#seen, copyOf(progress)];
     this.#seen = now;

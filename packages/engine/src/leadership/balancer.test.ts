@@ -45,7 +45,7 @@ const setUp = (nodeId: number, count = 1, priority = 10) => {
   const clock = new VirtualClock();
   const groups = Array.from({ length: count }, (_, groupIdx) => new Group(groupIdx));
   const sent: { atMs: number; to: number; message: LeadMessage }[] = [];
-  /** The groups whose master has work, and how to end it. */
+  /** By group index: the unfinished work of the group's master. The work ends when its promise resolves. */
   const work = new Map<number, Promise<void>>();
   const signals = new Map<number, AbortSignal>();
   const beganMs = clock.monotonicMs();

@@ -1,14 +1,15 @@
 /**
- * `balanceMasters`: a node asks the leaders of groups that it should lead to hand them over, and hands over its own
- * groups when it is asked. A group should be led by the node with the highest `masterPriority`. Among equals, it should
- * be the preferred leader (preferred-leaders.ts), and otherwise the first in the group's own order (`inRank`). This is a
- * total order, so each transfer goes to a better node and groups do not move back and forth.
+ * Implements `balanceMasters`. A node asks the leaders of the groups that it should lead to hand them over, and hands
+ * over its own groups when it is asked. A group should be led by the node with the highest `masterPriority`. Among
+ * equal priorities, the preferred leader comes first (preferred-leaders.ts), and then the group's own order of the
+ * voters decides (`inRank`). This is a total order, so each transfer goes to a better node, and groups do not move back
+ * and forth.
  *
- * Both nodes must have been up for a while, and the number of questions per second is limited. A leader hands over one
+ * Both nodes must have been up for a while, and the number of requests per second is limited. A leader hands over one
  * group at a time, and only to a voter that has caught up. Before that, it lets the master's work in the group finish.
- * A node that gets no answer asks again at growing intervals.
- * After a refusal it does not ask again during the same reign, so a balanced cluster sends no messages. A node does not
- * ask for a group that its user made it give up.
+ * A node that gets no answer asks again at growing intervals. After a refusal, it does not ask again while the leader
+ * keeps its ballot, so a balanced cluster sends no messages. A node does not ask for a group that its user made it give
+ * up.
  */
 
 import { boundStorage, votersOf, type Configuration } from '@gaios/core';
@@ -27,17 +28,17 @@ export interface Balanced {
   readonly mayLead: boolean;
   readonly view: { readonly leader: number; readonly ballot: number; readonly configuration: Configuration };
   laggards(): readonly number[];
-  /** Resolves when the transfer has ended. It may have failed. */
+  /** Hands the group over to `nodeId`. Resolves when the transfer has ended, even if it has failed. */
   yieldTo(nodeId: number): Promise<void>;
 }
 
-/** See `Services.finishWork`. */
+/** Lets the master's work in a group finish before a hand-over. See `Services.finishWork`. */
 type FinishWork = (groupIdx: number, signal: AbortSignal) => Promise<void> | undefined;
 
 /** A hand-over that has begun. It first waits for the master's work. */
 interface HandOver {
   readonly to: number;
-  /** Aborts when the hand-over has ended or is given up. */
+  /** This controller is aborted when the hand-over has ended or is given up. */
   readonly controller: AbortController;
 }
 
@@ -46,7 +47,7 @@ class Wish implements Due {
   dueMs = Infinity;
   heapIndex = -1;
   attempts = 0;
-  /** Whether `dueMs` is a time slot that is reserved for its question. */
+  /** Whether `dueMs` is a time slot that the rate limit has reserved for asking the leader. */
   hasSlot = false;
   /** The ballot of the leader that refused to yield. */
   refusedBallot = 0;
@@ -79,7 +80,7 @@ export class Balancer {
   readonly #underWay = new Map<Balanced, HandOver>();
   #isYielding = false;
   #startMs = 0;
-  /** When the next question may be sent. */
+  /** The earliest time at which the rate limit allows the next request to a leader. */
   #slotMs = 0;
   #closed = false;
 
@@ -118,8 +119,9 @@ export class Balancer {
   }
 
   /**
-   * The user made this node give up the group, in favour of node `to` if it is not 0. This node does not ask for the
-   * group until it has led it again, or has been restarted. The successor does not yield it to others that ask.
+   * Records that the user made this node give up the group, in favour of node `to` if that is not 0. This node does not
+   * ask for the group until it has led the group again, or has been restarted. The successor is told to refuse other
+   * nodes that ask for the group.
    */
   gaveUp({ groupIdx }: Balanced, to = 0): void {
     if (!this.#node.options.balanceMasters(groupIdx)) return;
@@ -127,14 +129,17 @@ export class Balancer {
     if (to !== 0) this.#sender.lead(to, { kind: 'GivenByUser', groupIdx });
   }
 
-  /** The user wants this node to lead the group. It yields it to nobody who asks, until the next election. */
+  /**
+   * Records that the user wants this node to lead the group. The node refuses all requests for it until the next
+   * election.
+   */
   keep(group: Balanced): void {
     if (!this.#node.options.balanceMasters(group.groupIdx)) return;
     this.#kept.add(group.groupIdx);
     this.#endHandOver(group);
   }
 
-  /** The leader of the group may have changed. */
+  /** Schedules or cancels this node's request to lead the group. Call it when the group's leader may have changed. */
   consider(group: Balanced): void {
     if (this.#closed || !this.#node.options.balanceMasters(group.groupIdx)) return;
     const { leader } = group.view;
@@ -147,7 +152,9 @@ export class Balancer {
     } else this.#schedule(wish ?? this.#newWish(group));
   }
 
-  /** The group has another preferred leader, so earlier answers no longer count. */
+  /**
+   * Forgets the leader's refusal, and schedules a new request. Call it when the group's preferred leader has changed.
+   */
   reconsider(groupIdx: number): void {
     const group = this.#groupAt(groupIdx);
     const wish = group && this.#wishes.get(group);
@@ -157,7 +164,7 @@ export class Balancer {
     this.consider(wish.group);
   }
 
-  /** The group no longer runs here. */
+  /** Drops all state about a group that has stopped running on this node. */
   forget(group: Balanced): void {
     const wish = this.#wishes.get(group);
     if (wish !== undefined) this.#node.deadlines.remove(wish);
@@ -225,7 +232,10 @@ export class Balancer {
     this.#node.deadlines.set(wish, this.#node.clock.monotonicMs() + waitMs);
   }
 
-  /** Otherwise reserves a time slot for the question, so that waiting groups are not checked again and again. */
+  /**
+   * Whether the rate limit allows a request now. If not, reserves a later time slot for the request, so that waiting
+   * groups need not be checked again and again.
+   */
   #mayAskNow(wish: Wish, nowMs: number): boolean {
     const slotMs = Math.max(nowMs, this.#slotMs);
     this.#slotMs = slotMs + this.#everyMs;
@@ -235,7 +245,10 @@ export class Balancer {
     return false;
   }
 
-  /** When both this node and the leader have been up long enough; Infinity: the leader is not up. */
+  /**
+   * Returns the time at which both this node and the leader have been up for `balanceAfterMs`. Infinity if the leader
+   * is down.
+   */
   #steadyAtMs(leader: number): number {
     const sinceMs = this.#upSinceMs.get(leader) ?? Infinity;
     return Math.max(sinceMs, this.#startMs) + this.#node.options.tuning.balanceAfterMs;
@@ -246,7 +259,8 @@ export class Balancer {
   #asked(from: number, group: Balanced, priority: number): void {
     const { groupIdx } = group;
     if (!group.leads) return;
-    // The other node asks again.
+    // Do not answer a node of equal priority while this node's choice of the preferred leader may be stale. The other
+    // node will ask again.
     if (this.#preferred.mayBeStale(groupIdx) && priority === this.#node.options.masterPriority(groupIdx))
       return;
     if (
@@ -272,7 +286,10 @@ export class Balancer {
     return ranked.includes(from) && ranked.indexOf(from) < ranked.indexOf(this.#node.nodeId);
   }
 
-  /** Hands over one group at a time. A group whose work has yet to finish steps out of the line, so that it delays no other. */
+  /**
+   * Hands over the promised groups, one at a time. A group whose master still has work is handed over separately when
+   * that work ends, so that it delays no other group.
+   */
   async #yieldAll(): Promise<void> {
     if (this.#isYielding) return;
     this.#isYielding = true;
@@ -292,12 +309,12 @@ export class Balancer {
   }
 
   async #yield(group: Balanced, { to, controller: { signal } }: HandOver): Promise<void> {
-    // If this fails, the other node asks again.
+    // Ignore a failed transfer, since the other node will ask again.
     if (!signal.aborted && this.#mayYield(group, to)) await group.yieldTo(to).catch(() => {});
     if (!signal.aborted) this.#endHandOver(group);
   }
 
-  /** Lets the master's work go on, if this node still leads. */
+  /** Ends or cancels the hand-over of a group. If this node still leads, the master's work can go on. */
   #endHandOver(group: Balanced): void {
     this.#promised.delete(group);
     this.#underWay.get(group)?.controller.abort();
@@ -307,8 +324,8 @@ export class Balancer {
   #mayYield(group: Balanced, to: number): boolean {
     if (this.#closed || !group.leads || group.laggards().includes(to)) return false;
     const sinceMs = this.#upSinceMs.get(to) ?? Infinity;
-    // Half the time is enough: the other node has waited the full time, but may have seen this node before this one saw
-    // it.
+    // Require only half of `balanceAfterMs`. The other node has waited the full time, but it may have seen this node
+    // come up before this node saw it.
     return this.#node.clock.monotonicMs() >= sinceMs + this.#node.options.tuning.balanceAfterMs / 2;
   }
 }

@@ -298,7 +298,7 @@ describe('elections', () => {
       peer: 2,
       withinMs: jitterMs + 2,
     },
-    // A node with such options was set up before all voters were replaced.
+    // This node's options name a voter that is gone, as if all voters had been replaced since the node was set up.
     {
       who: 'a learner comes up where no voter is alive, and the campaign starts',
       voters: [2],

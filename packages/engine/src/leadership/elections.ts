@@ -1,11 +1,13 @@
 /**
- * All groups of a node that have no leader, in one queue. Each campaigns after a delay that depends on this node's rank
- * in the group. So the leaders of many groups spread over the nodes, and two candidates seldom collide. The number of
- * campaigns at once is limited. A campaign begins with a dry run, so an unnecessary one disturbs nobody.
+ * Schedules the election campaigns of all groups on this node that have no leader. Each group campaigns after a delay
+ * that depends on this node's rank in the group. So the leaders of many groups spread over the nodes, and two
+ * candidates seldom collide. The number of concurrent campaigns is limited. A campaign begins with a dry run, so an
+ * unnecessary campaign disturbs nobody.
  *
- * The rank needs no messages. It follows from the node's own priority for the group, from whether it is behind in the
- * log, and from its place in an order that all nodes compute alike. A node with a lower priority simply waits longer. A node
- * whose machines lag gives way to a voter that is current, whatever its priority.
+ * Computing the rank needs no messages. The rank follows from the node's own priority for the group, from whether the
+ * node is behind in the log, and from its place in an order that all nodes compute alike. A node with a lower priority
+ * simply waits longer. A node whose machines lag gives way to a voter whose machines are up to date, whatever its
+ * priority.
  */
 
 import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Configuration } from '@gaios/core';
@@ -22,9 +24,15 @@ export interface Candidate {
   readonly groupIdx: number;
   /** No live leader is known, and this node may stand for election. */
   readonly needsLeader: boolean;
-  /** Another voter would lead better: only this node's machines lag, or this node has just given up because of its links. */
+  /**
+   * Whether another voter would be a better leader, because only this node's machines lag, or because this node has
+   * just given up the lead over its poor links.
+   */
   readonly givesWay: boolean;
-  /** The peers say that this node is no member. The campaign of its empty replica only asks them for the members again. */
+  /**
+   * The peers say that this node is not a member. Its replica is empty, and a campaign only asks the peers for the
+   * members again.
+   */
   readonly isOutside: boolean;
   readonly view: {
     readonly role: string;
@@ -42,35 +50,42 @@ export interface Candidate {
 }
 
 /**
- * How many election timeouts to give way at most: to a last leader whose node may be alive, to nodes of a better
- * rank, or to nodes that would lead better.
+ * The longest time for which this node defers its campaign, in election timeouts. It defers to a last leader whose node
+ * may be alive, to nodes of a better rank, and to nodes that would lead better.
  */
 const PATIENCE = 2;
 /**
- * How many groups must lack a leader before this node yields to others (`#yieldsUntil`). With fewer, the delays by rank
- * are long enough.
+ * How many groups must lack a leader before this node waits for better-ranked nodes to finish their elections
+ * (`#yieldsUntil`). With fewer groups, the delays by rank are long enough.
  */
 const RUSH = 64;
-/** How many times a second a node asks for the members of the groups in which it is no member, over all such groups. */
+/**
+ * How many times a second a node asks its peers for the members of groups that it is not in, summed over all such
+ * groups.
+ */
 const POLLS_PER_SECOND = 20;
 
 class Candidacy implements Due {
   dueMs = Infinity;
   heapIndex = -1;
   /**
-   * Whether this candidacy counts towards `electionConcurrency`: its campaign runs, or it was called from the queue.
+   * Whether this candidacy counts towards `electionConcurrency`. It does while its campaign runs, and from the moment
+   * that it is taken from the queue.
    */
   running = false;
   isCalled = false;
-  /** The last ballot of a rival that it has waited for. */
+  /** The last ballot of a rival candidate for which this node has waited. */
   rival: Ballot = 0;
-  /** When it began to wait for that rival. */
+  /** When this node began to wait for `rival`. */
   rivalSinceMs = 0;
   /** When the wait for the present attempt began. */
   fromMs: number;
   /** When the group was first seen without a leader. */
   readonly sinceMs: number;
-  /** When this node could first have stood. Undefined: not yet, or it has the highest priority and waits for nobody. */
+  /**
+   * The first time at which this node was free to stand for election (`#noteFree`). Undefined if it has not been free
+   * yet, or if it has the highest priority and so waits for nobody.
+   */
   freeMs: number | undefined;
   /** When a replica that is no member may ask for the members again. */
   pollMs = 0;
@@ -98,7 +113,7 @@ export class Elections {
   readonly #liveness: Liveness;
   readonly #priorities: Pick<Priorities, 'of'>;
   readonly #candidacies = new Map<Candidate, Candidacy>();
-  /** Candidacies that are due, while too many campaigns run. */
+  /** The candidacies that are due, but have to wait because too many campaigns are running. */
   readonly #queue = new Set<Candidacy>();
   #running = 0;
   #closed = false;
@@ -116,7 +131,10 @@ export class Elections {
     return this.#candidacies.size;
   }
 
-  /** A group may have lost or found its leader. */
+  /**
+   * Schedules a campaign if the group needs one, and otherwise cancels it. Call it when the group may have lost or
+   * found its leader.
+   */
   consider(group: Candidate): void {
     const candidacy = this.#candidacies.get(group);
     const needed = !this.#closed && (group.needsLeader || this.#campaigns(group));
@@ -129,7 +147,10 @@ export class Elections {
     if (candidacy === undefined) this.#schedule(group);
   }
 
-  /** The voters that are up have changed. A group that waits for its next attempt makes it after its delay by rank. */
+  /**
+   * Brings the group's next campaign forward, so that only its delay by rank is left. Call it when the set of live
+   * voters has changed.
+   */
   hurry(group: Candidate): void {
     this.consider(group);
     const candidacy = this.#candidacies.get(group);
@@ -142,7 +163,10 @@ export class Elections {
     this.#node.deadlines.set(candidacy, dueMs);
   }
 
-  /** Support between nodes has changed. Groups that wait for their next attempt may succeed now. */
+  /**
+   * Hurries the campaigns of all groups. Call it when the support between nodes has changed, since they may succeed
+   * then.
+   */
   hurryAll(): void {
     for (const group of this.#candidacies.keys()) this.hurry(group);
   }
@@ -156,12 +180,13 @@ export class Elections {
   due(candidacy: Candidacy, nowMs: number): void {
     const { group } = candidacy;
     const { deadlines } = this.#node;
-    // The campaign is still under way, and ends by itself.
+    // If the campaign is still under way, only check again later. A campaign ends by itself.
     if (this.#campaigns(group))
       return deadlines.set(candidacy, nowMs + this.#node.options.tuning.electionRetryMs);
     const { isCalled } = candidacy;
     candidacy.isCalled = false;
-    // A candidacy whose campaign has ended goes behind those that wait in the queue.
+    // Release the slot of a campaign that has ended, so that its retry comes after the candidacies that wait in the
+    // queue.
     if (!isCalled) this.#release(candidacy);
     if (!group.needsLeader) return this.#drop(candidacy);
     const dueMs = this.#notBeforeMs(candidacy, nowMs);
@@ -177,7 +202,8 @@ export class Elections {
     const { group } = candidacy;
     if (nowMs < this.#liveness.graceUntilMs) return this.#liveness.graceUntilMs + this.#delayMs(group);
     if (!this.#hasLivePeer(group)) return nowMs + this.#node.options.tuning.electionRetryMs;
-    // The replica may become a member at any moment, and must not sleep through an election then.
+    // Check again within an election timeout, even if the next poll is later. The replica may become a member at any
+    // moment, and must not miss an election then.
     if (group.isOutside && nowMs < candidacy.pollMs)
       return Math.min(candidacy.pollMs, nowMs + this.#node.options.tuning.electionTimeoutMs);
     if (group.givesWay && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
@@ -202,8 +228,9 @@ export class Elections {
   }
 
   /**
-   * Invariant: work that nobody has asked for is spread out, and backs off. A leader tells a node that it has been added, so
-   * a replica that is no member need not ask often. Its delay doubles up to `retryMaxMs`, and grows with the number of groups.
+   * Returns how long a replica that is not a member waits before it asks for the members again. The delay doubles up to
+   * `retryMaxMs`, and grows with the number of groups. The replica need not ask often, since a leader tells a node that
+   * it has been added. This keeps the invariant that work which nobody has asked for is spread out, and backs off.
    */
   #pollDelayMs({ sinceMs }: Candidacy, nowMs: number): number {
     const backOffMs = Math.min(nowMs - sinceMs, this.#node.options.tuning.retryMaxMs);
@@ -221,8 +248,9 @@ export class Elections {
   }
 
   /**
-   * Until when this node leaves an election to live voters with a higher priority. Nobody can stand until a peer is up,
-   * and the support for the last leader has ended. That uses up the delay by priority, so it is counted again from then.
+   * Returns until when this node leaves an election to live voters with a higher priority. Nobody can stand until a
+   * peer is up and the support for the last leader has ended. That wait can use up the ordinary delay by priority, so
+   * the delay is counted again from its end.
    */
   #outrankedUntil(candidacy: Candidacy, nowMs: number): number {
     this.#noteFree(candidacy, nowMs);
@@ -242,12 +270,13 @@ export class Elections {
   }
 
   /**
-   * Whether a quorum of voters does not support the last leader. The others would promise nothing. Where links form a
-   * chain, this keeps the node at its end from campaigning; it follows what the others decide.
+   * Whether a quorum of voters has stopped supporting the last leader. A voter that still supports the leader would
+   * promise nothing. If the links form a chain, this rule keeps the node at the end of the chain from campaigning, and
+   * that node follows what the others decide.
    *
-   * This is only a reason to wait, not to give up: the node of the last leader may be alive without leading, and never
-   * say so. After `PATIENCE` the campaign may begin all the same. Its dry run disturbs nobody that follows a leader,
-   * and makes a voter that is bound to a leader ask whether it still leads.
+   * A false result only delays the campaign, because the last leader's node may be alive without leading, and never say
+   * so. After `PATIENCE`, the campaign may begin anyway. Its dry run disturbs no node that follows a leader, and makes
+   * a voter that still supports a leader ask whether that node still leads.
    */
   #mayStand({ view }: Candidate): boolean {
     const { nodeId } = this.#node;
@@ -258,8 +287,9 @@ export class Elections {
   }
 
   /**
-   * Whether there is anybody to ask; `hurry` is called when a peer comes up. A learner counts, too: all voters that
-   * this node knows may be gone for good, and the learner may know their successors.
+   * Whether another member is up, or this node is the only voter. Otherwise a campaign is pointless, and `hurry` is
+   * called when a peer comes up. A learner counts, too: all voters that this node knows may be gone for good, and the
+   * learner may know their successors.
    */
   #hasLivePeer({ view }: Candidate): boolean {
     const { nodeId } = this.#node;
@@ -270,9 +300,9 @@ export class Elections {
   }
 
   /**
-   * Until when this node leaves an election to other nodes. When a great many groups lose their leaders at once, the
-   * nodes that come first need more time than the delays by rank give them. As long as one group after the other finds
-   * its leader, they are at work, and this node does not compete.
+   * Returns until when this node leaves an election to better-ranked nodes. When very many groups lose their leaders at
+   * once, those nodes need more time than the delays by rank give them. While groups keep finding leaders, those nodes
+   * are evidently at work, so this node does not compete.
    */
   #yieldsUntil({ group, fromMs }: Candidacy, nowMs: number): number {
     const { electionRetryMs, electionTimeoutMs } = this.#node.options.tuning;
@@ -285,19 +315,23 @@ export class Elections {
     return this.#jittered(this.#node.options.tuning.electionRetryMs);
   }
 
-  /** Between half and one and a half times the delay, so that two candidates that collided do not collide again. */
+  /**
+   * Returns a random time between 0.5 and 1.5 times the delay, so that two candidates that collided do not collide
+   * again.
+   */
   #jittered(delayMs: number): number {
     return delayMs * (0.5 + this.#node.random.next());
   }
 
   /**
-   * Whether to wait for a rival, once for each of its ballots. This node has promised its vote to a live node, at a higher
-   * ballot than that of any leader it knows. So the other node is campaigning, or led when all nodes were stopped. A
-   * higher bid would depose it just as it begins to lead. With many groups on a busy machine, where a campaign takes
-   * longer than the delays by rank, this could go on for ever.
+   * Whether to delay the campaign for a rival candidate. This node waits once for each ballot of a rival. A rival is a
+   * live node to which this node has promised a higher ballot than that of any known leader. Such a node is
+   * campaigning, or was the leader when all nodes were stopped. Campaigning with an even higher ballot would depose it
+   * just as it begins to lead. With many groups on a busy computer, where a campaign takes longer than the delays by
+   * rank, this could go on for ever.
    *
-   * While disks are slow, the wait is longer. It then begins as soon as this node hears of the ballot, since the rival asks
-   * for no promise until its own is on disk.
+   * While disks are slow, the wait is longer. It then begins as soon as this node hears of the rival's ballot, since
+   * the rival asks for no promise until its own promise is on disk.
    */
   #waitsForRival(candidacy: Candidacy, nowMs: number): boolean {
     const { promised, highestSeen, ballot } = candidacy.group.view;
@@ -327,7 +361,7 @@ export class Elections {
       next.running = true;
       next.isCalled = true;
       this.#running++;
-      // Runs when the deadlines fire next, not within the present call.
+      // Start the next campaign from a deadline that is due at once, so that it does not run inside the present call.
       this.#node.deadlines.set(next, this.#node.clock.monotonicMs());
       return;
     }
@@ -351,9 +385,10 @@ export class Elections {
   }
 
   /**
-   * The place of this node among the live voters; 0 stands first. The last leader comes first, even after a restart:
-   * its own last ballot is what it has promised, and its followers are still bound to nobody else. A node that is
-   * behind comes last. So does a voter that is leaving: it could only hand over, and may be leaving because it keeps crashing.
+   * Returns the place of this node among the live voters, where 0 campaigns first. The last leader comes first, since
+   * its followers support nobody else yet. After a restart, it knows that it led because the ballot that it has
+   * promised is its own. A node that is behind in the log comes last. So does a voter that is leaving the group: it
+   * could only hand over again, and may be leaving because it keeps crashing.
    */
   #rank({ groupIdx, view }: Candidate): number {
     const { nodeId } = this.#node;

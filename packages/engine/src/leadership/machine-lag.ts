@@ -1,9 +1,10 @@
 /**
- * Which replicas lag, here and on the peers, and which are current (packages/engine/README.md, "Lagging machines"). Only
- * groups that have something left to execute are watched, and nothing is sent while none of them lags.
+ * Tracks which replicas lag in executing the log, here and on the peers, and which are current, that is, up to date
+ * (packages/engine/README.md, "Lagging machines"). Only groups that have something left to execute are watched, and
+ * nothing is sent while none of them lags.
  *
- * A leader yields only to a voter that has said that it is current. Silence proves nothing: the peer may be busy with a
- * migration, or run a release of Gaios that does not know the question.
+ * A leader hands over only to a voter that has said that it is current. Silence proves nothing: the peer may be busy
+ * with a migration, or run a release of Gaios that does not know the question.
  */
 
 import type { PeerPayload } from '@gaios/proto';
@@ -25,14 +26,17 @@ export interface LagFacts {
 type LagMessage = Extract<PeerPayload, { kind: 'lag' }>['message'];
 type LaggingGroup = Extract<LagMessage, { kind: 'Lagging' }>['groups'][number];
 
-/** A group, as far as its lag matters. */
+/** A group, as `MachineLag` sees it. */
 export interface Executing {
   readonly groupIdx: number;
   /** How far the group's machines are, or undefined once the group has stopped. */
   readonly progress: ExecutionProgress | undefined;
   /** Whether this replica votes, executes and has caught up. */
   readonly mayLead: boolean;
-  /** This replica lags, and that voter is current. `isRepeated`: its last answer has said so, too. */
+  /**
+   * Tells the group that this replica lags while the voter `nodeId` is current. `isRepeated` says that the voter's
+   * previous answer also called it current.
+   */
   outrunBy(nodeId: number, isRepeated: boolean): void;
 }
 
@@ -66,7 +70,9 @@ export class MachineLag implements Due {
     this.#groupAt = groupAt;
   }
 
-  /** The group has chosen instances left to execute at the end of its turn. */
+  /**
+   * Starts watching a group for lag. Call it if the group still has chosen instances to execute at the end of its turn.
+   */
   watch(group: Executing, progress: ExecutionProgress): void {
     if (this.#backlogs.has(group)) return;
     this.#backlogs.set(group, new Backlog(progress));
@@ -77,7 +83,7 @@ export class MachineLag implements Due {
     return this.#backlogs.get(group)?.lags === true;
   }
 
-  /** Whether this replica lags, while a voter that is up is current. */
+  /** Whether this replica lags while some live voter has said that it is current. */
   lagsAlone(group: Executing): boolean {
     const isCurrent = (nodeId: number): boolean => this.#hasSaid('Current', nodeId, group.groupIdx);
     return this.lags(group) && this.#peers.liveness.nodeIds.some(isCurrent);
@@ -94,7 +100,7 @@ export class MachineLag implements Due {
     return isHere || peers.length > 0 ? { isHere, isOnlyHere: this.lagsAlone(group), peers } : undefined;
   }
 
-  /** The node is closing, so it no longer offers to lead. */
+  /** Makes this node stop telling peers that it is current. A node that is closing must not offer to lead. */
   close(): void {
     this.#closed = true;
   }
@@ -150,7 +156,10 @@ export class MachineLag implements Due {
     this.#peers.sender.lag(to, { kind: 'Current', groupIdxs });
   }
 
-  /** A message may be lost, also the one that ends a lag. So each counts for a limited time. */
+  /**
+   * Whether a live peer's last message of this kind has named the group. A message expires after `executeLagMs`,
+   * because the later message that would replace it may be lost.
+   */
   #hasSaid(kind: LagMessage['kind'], nodeId: number, groupIdx: number): boolean {
     const heard = this.#heard[kind].get(nodeId);
     if (heard?.groupIdxs.has(groupIdx) !== true || !this.#peers.liveness.isUp(nodeId)) return false;

@@ -1,6 +1,7 @@
 /**
- * One `transferMaster` call. Nothing changes until the successor has said that it can lead. Then the replica drains its
- * window and hands over; the call resolves when the successor's record is executed on this node. If the call ends before the replica has handed over, this node keeps leading.
+ * Carries out one `transferMaster` call. Nothing changes until the successor has said that it can lead. Then the
+ * replica waits for its proposals in flight, and hands over. The call resolves when this node has executed the entry
+ * that records the successor as master. If the call ends before the replica has handed over, this node keeps leading.
  */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
@@ -17,7 +18,7 @@ export interface TransferHost {
     readonly transferTo: number;
   };
   nowMs(): number;
-  /** The answers go to `MasterTransfer.heard`. */
+  /** Asks the members whether they can lead. Their answers go to `MasterTransfer.heard`. */
   askWhoCanLead(): void;
   transfer(nodeId: number): boolean;
   keepLeading(): void;
@@ -88,7 +89,7 @@ export class MasterTransfer implements Due {
     );
   }
 
-  /** For AbortSignal. */
+  /** Ends the call when its signal is aborted. This object is itself the signal's listener. */
   handleEvent(): void {
     this.end('ABORTED', undefined, this.#call.signal?.reason);
   }

@@ -17,7 +17,7 @@ export interface MasterHost extends TransferHost {
     readonly leader: number;
     readonly configuration: Configuration;
   };
-  /** Reads the clock at each call. */
+  /** Whether this node holds the group's lease right now. It reads the clock at each call. */
   holdsLease(): boolean;
   isUp(nodeId: number): boolean;
   peerLags(nodeId: number): boolean;
@@ -34,7 +34,7 @@ export class GroupMaster {
   readonly #host: MasterHost;
   /** The last instance that is replayed from the log on disk at the start. */
   readonly #replayTo: number;
-  /** Executed versions that have not been reported yet, in order. */
+  /** The executed changes of master that have not been reported to the user yet, in order. */
   #untold: readonly RecordedMaster[] = NONE;
   #toldVersion = 0;
   #transfer: MasterTransfer | undefined;
@@ -62,8 +62,9 @@ export class GroupMaster {
   }
 
   /**
-   * A hint. The recorded node, if this node follows it as leader and it is up. If the record names this node, it must
-   * be of this process.
+   * The master as far as this node knows, which is only a hint. It is the node that the log records, provided that this
+   * node follows it as leader and it is up. If the record names this node, the present process must have made the
+   * record.
    */
   get known(): KnownMaster {
     const { self } = this.#node;
@@ -101,8 +102,9 @@ export class GroupMaster {
   }
 
   /**
-   * Rejects with INVALID_ARGUMENT, NOT_MASTER, TRANSFER_FAILED, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED.
-   * `hasAsked`: the successor has asked for the group, which says that it can lead.
+   * Hands the group over to the node `to`. With `hasAsked`, the successor has asked for the group itself, so it is not
+   * asked whether it can lead. Rejects with INVALID_ARGUMENT, NOT_MASTER, TRANSFER_FAILED, TIMEOUT, ABORTED, CLOSED or
+   * GROUP_STOPPED.
    */
   async transfer(to: number, call: CallOptions, hasAsked = false): Promise<void> {
     const { deadlines, options } = this.#node;
@@ -125,12 +127,12 @@ export class GroupMaster {
     }
   }
 
-  /** A member has said how far it is. */
+  /** Passes a member's answer on whether it can lead to the transfer under way, if there is one. */
   heard(nodeId: number, canLead: boolean): void {
     this.#transfer?.heard(nodeId, canLead);
   }
 
-  /** Called after a turn, which may have changed what a transfer waits for. */
+  /** Lets a transfer under way check whether it has ended. Called after each turn of the group. */
   turned(): void {
     this.#transfer?.check();
   }
@@ -146,7 +148,7 @@ export class GroupMaster {
     const untold = this.#untold;
     this.#untold = NONE;
     for (const { nodeId, version } of untold) {
-      // Set first, so that `isMaster` is already true within the callback.
+      // Set the version before the callback runs, so that `isMaster` is already true within it.
       this.#toldVersion = version;
       if (this.isUsed) host.masterChanged(nodeId, version);
     }

@@ -7,7 +7,7 @@ const listed = (groupIdx: number, voters: number[]) => ({
   members: voters.map((nodeId) => ({ nodeId, role: 'voter' })),
 });
 
-/** Node 1 comes first in the own order of both groups. */
+/** Sets up two groups. In both, node 1 comes first in the group's own order of the voters. */
 const setUp = (clusterVersion: number) => {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs };

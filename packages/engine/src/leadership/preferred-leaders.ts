@@ -1,8 +1,11 @@
 /**
- * Keeps the result of `preferredLeaders` for the groups in the directory. All nodes have the same directory, so they agree
- * without messages. The result is computed again `balanceAfterMs` after a change. While the directory keeps changing, a
- * choice counts only once it has held for a long time. So leaders do not follow each step of a rebalancing, and a node that
- * returns still gets its share of a cluster that creates groups all day.
+ * Caches the result of `preferredLeaders`, which chooses a leader for each group in the directory. All nodes have the
+ * same directory, so they agree without messages. The result is computed again `balanceAfterMs` after a change of the
+ * directory.
+ *
+ * While the directory keeps changing, a choice counts only once it has stayed the same for a long time. So leaders do
+ * not move with each step of a rebalancing. Yet a node that returns still gets its share of the groups, even in a
+ * cluster that creates groups all day.
  */
 
 import { preferredLeaders } from '@gaios/sm-base/internal';
@@ -16,7 +19,7 @@ export interface ListedGroups {
   /** This node's replica of group 0, which holds the directory. */
   group0():
     { readonly clusterVersion: number; readonly executor: { readonly isStalled: boolean } } | undefined;
-  /** Empty if the cluster has no directory. */
+  /** Lists the groups in the directory. The list is empty if the cluster has no directory. */
   list(): readonly Pick<GroupInfo, 'groupIdx' | 'state' | 'members'>[];
 }
 
@@ -28,7 +31,7 @@ export class PreferredLeaders {
   readonly #chosenMs = new Map<number, number>();
   /** When the directory last changed. */
   #changedMs = -Infinity;
-  /** When the directory first changed after the last computation. Infinity: it has not. */
+  /** When the directory first changed after the last computation. Infinity if it has not changed since. */
   #outdatedMs = Infinity;
 
   constructor(node: Pick<NodeContext, 'clock' | 'options'>, groups: ListedGroups) {
@@ -36,7 +39,10 @@ export class PreferredLeaders {
     this.#groups = groups;
   }
 
-  /** 0: the group's own order decides. */
+  /**
+   * Returns the node id of the group's preferred leader. 0 means that there is none, so the group's own order of the
+   * voters decides.
+   */
   of(groupIdx: number): number {
     return this.#leaders?.get(groupIdx) ?? 0;
   }
@@ -56,13 +62,18 @@ export class PreferredLeaders {
     this.#outdatedMs = Math.min(this.#outdatedMs, this.#changedMs);
   }
 
-  /** Call regularly. Returns the groups whose preferred leader has changed. */
+  /**
+   * Computes the preferred leaders again if that is due, and returns the groups whose preferred leader has changed.
+   * Call it regularly.
+   */
   update(nowMs: number): number[] {
     const before = this.#leaders;
-    // A node that has just started must not judge by the groups' own orders while the others do not.
+    // Compute the first result without a delay. Otherwise a node that has just started would go by the groups' own
+    // orders, while the other nodes go by the preferred leaders.
     const waitMs = before === undefined ? 0 : this.#node.options.tuning.balanceAfterMs;
     if (nowMs < this.#outdatedMs + waitMs) return [];
-    // At cluster version 1, nodes of 0.12.0 go by the groups' own orders, and would take groups back.
+    // Prefer no leaders at cluster version 1. Nodes of 0.12.0 then go by the groups' own orders, and would take groups
+    // back.
     if ((this.#groups.group0()?.clusterVersion ?? 1) === 1) return [];
     this.#outdatedMs = Infinity;
     const after = this.#compute();
@@ -82,7 +93,7 @@ export class PreferredLeaders {
     return preferredLeaders(
       live.flatMap(({ groupIdx, members }) => {
         const voters = members.flatMap(({ nodeId, role }) => (role === 'voter' ? nodeId : []));
-        // A voter outside group 0 may have no directory, and would disagree.
+        // Leave out a group with a voter that is not in group 0. That voter may have no directory, and would disagree.
         return voters.every((nodeId) => readers.has(nodeId)) ? { groupIdx, voters } : [];
       }),
     );

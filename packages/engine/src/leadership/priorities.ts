@@ -1,6 +1,6 @@
 /**
- * The `masterPriority` of this node and its peers, by which hand-overs and elections choose a leader. A node tells its peers only
- * if it has another priority than the default.
+ * Tracks the `masterPriority` of this node and its peers, by which hand-overs and elections choose a leader. A node
+ * sends its priorities to its peers only if any of them differs from the default.
  */
 
 import type { Identity } from '@gaios/sm-base';
@@ -13,7 +13,7 @@ import type { Due } from '../util/deadlines.ts';
 
 type PrioritiesMessage = Extract<PeerPayload, { kind: 'priorities' }>['message'];
 
-/** A transport of a user's own may lose a message, ms. */
+/** How often the priorities are sent again, ms. A user's own transport may lose a message. */
 const REPEAT_MS = 60_000;
 
 export interface PriorityPeers {
@@ -22,7 +22,9 @@ export interface PriorityPeers {
 }
 
 interface Heard {
-  /** The process that has said it. The next one may have other options. */
+  /**
+   * The process that sent the priorities. They count only for that process, since the next one may have other options.
+   */
   readonly from: Identity;
   readonly priority: number;
   readonly groups: ReadonlyMap<number, number>;
@@ -34,7 +36,7 @@ export class Priorities implements Due {
   readonly #node: NodeContext;
   readonly #peers: PriorityPeers;
   readonly #heard = new Map<number, Heard>();
-  /** The groups of this node in which it has another priority than in group 0. */
+  /** This node's priority by group index, for the groups in which it differs from the priority in group 0. */
   readonly #exceptions = new Map<number, number>();
 
   constructor(node: NodeContext, peers: PriorityPeers) {
@@ -56,7 +58,10 @@ export class Priorities implements Due {
     this.#heard.set(from.nodeId, { from, priority, groups: byGroup });
   }
 
-  /** The group runs here now. Groups that start in the same turn share one message. */
+  /**
+   * Notes that a group has started here, and announces its priority if that differs from the priority in group 0.
+   * Groups that start in the same turn share one message.
+   */
   started(groupIdx: number): void {
     const { options, deadlines, clock } = this.#node;
     const priority = options.masterPriority(groupIdx);
