@@ -13,13 +13,13 @@ import type { DirectoryCalls } from './calls.ts';
 import type { DirectoryContext } from './context.ts';
 import type { GroupReconciler } from './reconciler.ts';
 
-/** How many groups are created at the same time. Group 0 has other work, too. */
+/** How many groups are created at the same time. The limit leaves group 0 room for its other work. */
 const AT_ONCE = 64;
 const RETRY_MS = 1_000;
 /** The longest that a start waits for new groups, in election timeouts. It may take an election to create them. */
 const START_TIMEOUTS = 3;
 const FIRST_DIAL_MS = 10;
-/** Refusals that only an operator can end. */
+/** The error codes of a refused creation that do not go away until an operator acts. */
 const LASTING: ReadonlySet<string> = new Set(['GROUP_LIMIT', 'UNKNOWN_KIND']);
 
 export class AddedGroups implements Due {
@@ -42,7 +42,7 @@ export class AddedGroups implements Due {
     this.#calls = calls;
   }
 
-  /** Begins once the log of group 0 says which groups the cluster has. */
+  /** Starts creating the missing groups, as soon as the log of group 0 says which groups the cluster has. */
   check(): void {
     if (this.#state !== 'waiting' || !this.#context.directory.hasStarted) return;
     if (bootstrappedCount(this.#context.table.at(0)?.view.configuration) === undefined) return;
@@ -65,7 +65,9 @@ export class AddedGroups implements Due {
     );
   }
 
-  /** Whether this group of `groupCount` does not run here yet, and will as soon as group 0 has a quorum. */
+  /**
+   * Whether a group that `groupCount` includes does not run here yet, but will start as soon as group 0 has a quorum.
+   */
   isComing(groupIdx: number): boolean {
     const { table, directory, group0, host, options, nodeId } = this.#context;
     const isNamed = Number.isInteger(groupIdx) && groupIdx > 0 && groupIdx < options.groupCount;
@@ -78,7 +80,10 @@ export class AddedGroups implements Due {
     );
   }
 
-  /** Waits briefly for the groups that are coming. Never waits for a quorum, since the program may be about to start it. */
+  /**
+   * Waits briefly for the groups that are about to start (`isComing`). It does not wait while group 0 lacks a quorum,
+   * since the program may be about to start the other nodes itself.
+   */
   arrived(): Promise<void> {
     const { clock, options, table, transport, nodeId: self } = this.#context;
     const { electionTimeoutMs } = options.tuning;
@@ -90,14 +95,16 @@ export class AddedGroups implements Due {
         .peers()
         .filter(({ state }) => state === 'up' || (state === 'connecting' && waitedMs < electionTimeoutMs));
       const reached = new Set([self, ...peers.map(({ nodeId }) => nodeId)]);
-      // Not every transport tells that its first dial is under way.
+      // Assume a quorum for the first few ms, because not every transport reports that its first dial is under way.
       return waitedMs < FIRST_DIAL_MS || quorumSystem(table.at(0)!.view.configuration).isQuorum(reached);
     };
     const isOver = (): boolean => !named.some((groupIdx) => this.isComing(groupIdx)) || !mayHaveQuorum();
     return waitUntil(clock, isOver, START_TIMEOUTS * electionTimeoutMs);
   }
 
-  /** A group that was destroyed keeps its entry, and so it is not created again. */
+  /**
+   * The groups of `groupCount` that the directory lacks. A destroyed group keeps its entry, so it is not created again.
+   */
   get #missing(): number[] {
     const { directory, options } = this.#context;
     const first = directory.get(0) === undefined ? this.#reconciler.groupCount : 1;
@@ -114,7 +121,8 @@ export class AddedGroups implements Due {
   async #createSome(): Promise<void> {
     const { group0, table, options } = this.#context;
     const allowance = { timeoutMs: options.tuning.timeoutMs };
-    // What this node has executed may be too old to tell what is missing.
+    // Catch up with group 0 first, because this node's copy of the directory may be too old to tell which groups are
+    // missing.
     await group0.barrier(allowance, true);
     if (this.#missing.length === 0) return;
     await this.#calls.bootstrap(allowance);
@@ -124,7 +132,10 @@ export class AddedGroups implements Due {
     await Promise.all(this.#missing.slice(0, AT_ONCE).map(create));
   }
 
-  /** In a cluster that manages itself, a group begins on the voters of group 0, and is spread from there. */
+  /**
+   * Chooses the members of a new group among the members of group 0. With `discover`, the group begins on the voters of
+   * group 0 only, and the autopilot spreads it later.
+   */
   #membersOfNewGroup(nodes: readonly TargetMember[]): readonly TargetMember[] {
     const { discover, replicas } = this.#context.options;
     if (discover === undefined) return nodes;

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { changeAllGroups } from './all-groups.ts';
 
 const members = [1, 2, 3, 4].map((nodeId) => ({ nodeId, role: 'voter' }));
-/** A node whose replicas never hear of a change. */
+/** The groups as a node sees them whose replicas never hear of a change. */
 const groups = [0, 1].map((groupIdx) => ({
   groupIdx,
   state: 'live',

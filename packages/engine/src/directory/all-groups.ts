@@ -1,7 +1,7 @@
 /**
- * The order in which a change of membership is made in all groups of a node. A node has to be in group 0 as long as it
- * is in any other group, because it cannot start groups with an empty disk otherwise. So a new node joins group 0
- * first, and a node that leaves leaves group 0 last.
+ * Applies a change of membership to all groups of a node, in a safe order. A node has to be in group 0 as long as it is
+ * in any other group, because it cannot start groups on an empty disk otherwise. So a new node joins group 0 first, and
+ * a departing node leaves group 0 last.
  */
 
 import type { MembershipOperation } from '@gaios/config-sm';
@@ -23,10 +23,15 @@ export interface GroupFailure {
   readonly error: unknown;
 }
 
-/** How many groups to change at the same time. Each change asks all members of its group. */
+/**
+ * How many groups are changed at the same time. The limit exists because each change polls all members of its group.
+ */
 const GROUPS_AT_A_TIME = 16;
 
-/** The stages, which run one after the other. The groups of one stage may be changed at the same time. */
+/**
+ * Splits the groups into stages, which run one after the other. The groups of one stage may be changed at the same
+ * time.
+ */
 const stagesOf = (groupIdxs: readonly number[], isLeaving: boolean): (readonly number[])[] => {
   const others = groupIdxs.filter((groupIdx) => groupIdx !== 0);
   const directory = groupIdxs.filter((groupIdx) => groupIdx === 0);
@@ -52,7 +57,7 @@ const introduce = async (
     : kind === 'changeMembership'
       ? operation.target
       : []) {
-    // If the operation is invalid, each group rejects it itself.
+    // Ignore errors here. If the operation is invalid, each group rejects it afterwards.
     if (inGroup0(groups, [node?.nodeId]).length === 0)
       await source.addLearner(0, node?.nodeId, node?.address, options).catch(() => {});
   }
@@ -73,9 +78,9 @@ export const inStages = async <T extends { readonly groupIdx: number }>(
 };
 
 /**
- * Changes `groupIdxs`, which are all groups of this node. Whoever removes a node from all groups will delete its folder
- * next. So a node leaves group 0 only when it has left the others, and each group in which it stays is a failure, also
- * one that does not run here.
+ * Applies the change to `groupIdxs`, which are all groups of this node. An operator who removes a node from all groups
+ * will delete its folder next. So the node leaves group 0 only when it has left the other groups. Each group in which
+ * it stays is reported as a failure, even a group that does not run here.
  */
 export const changeAllGroups = async <T extends { readonly groupIdx: number }>(
   api: Api,
@@ -93,7 +98,8 @@ export const changeAllGroups = async <T extends { readonly groupIdx: number }>(
   if (error !== undefined) return groupIdxs.map((groupIdx) => ({ groupIdx, error }));
   if (leavesGroup0 && groupIdxs.length > 1 && groupIdxs.includes(0))
     await introduce(api, operation, groups, options);
-  // The replica of a node that leaves may hear of its own removal after the call has ended.
+  // Remember the groups whose change has succeeded. On a node that is leaving, a replica may hear of its own removal
+  // only after the call has ended, and so still lists the node.
   const changed = new Set<number>();
   const work = async (groupIdx: number): Promise<T> => {
     if (groupIdx === 0 && isChecked && leavesGroup0) {
@@ -104,7 +110,8 @@ export const changeAllGroups = async <T extends { readonly groupIdx: number }>(
       if (stays.length > 0) throw stillMember(stays);
     }
     const end = await change(groupIdx);
-    // A group that only looked right from here may have gained the node since.
+    // Count only groups that were really changed. A group that was skipped because it looked right may have gained the
+    // node since.
     if ('changed' in end) changed.add(groupIdx);
     return end;
   };
@@ -125,7 +132,10 @@ export const changeAllGroups = async <T extends { readonly groupIdx: number }>(
   return [...ends, ...failures].toSorted((a, b) => a.groupIdx - b.groupIdx);
 };
 
-/** Why a change of all groups cannot be made here: it would take a node out of group 0, but not out of all others. */
+/**
+ * Returns an error if a change of all groups cannot be made on this node, because it would take a node out of group 0
+ * while that node stays in groups that do not run here.
+ */
 export const whyNotLeave = async (
   { source, changes }: Api,
   operation: MembershipOperation,
@@ -134,15 +144,15 @@ export const whyNotLeave = async (
   const elsewhere = (groups: Groups): Stay[] =>
     blockingStays(groups, leavers(groups, operation)).filter(({ runsHere }) => !runsHere);
   if (elsewhere(await changes.currentGroups()).length === 0) return undefined;
-  // This node may not have heard yet that the other one was drained.
+  // Catch up with group 0 and check again. This node may not have heard yet that the leaving node was drained.
   await source.readBarrier(0, options).catch(() => {});
   const stays = elsewhere(await changes.currentGroups());
   return stays.length === 0 ? undefined : stillMember(stays);
 };
 
 /**
- * Why a change of group 0 alone must not be made: a node would leave it, and stay in other groups. Nodes outside these
- * groups could not reach it any more, and releases and purges would wait for it.
+ * Returns an error if a change of group 0 alone would remove a node that stays in other groups. Nodes outside these
+ * groups could not reach that node any more, and releases and purges would wait for it.
  */
 export const whyNotLeaveFirst = (groups: Groups, operation: MembershipOperation): GaiosError | undefined => {
   const stays = blockingStays(groups, leavers(groups, operation));
@@ -171,7 +181,10 @@ interface Stay {
   readonly isBootstrapped: boolean;
 }
 
-/** The stays that keep these nodes in group 0. A group that is not bootstrapped has no data, and keeps nobody. */
+/**
+ * Returns the memberships in other groups that keep these nodes from leaving group 0. A group that is not bootstrapped
+ * has no data, and does not count.
+ */
 const blockingStays = (groups: Groups, nodeIds: readonly number[]): Stay[] =>
   staysOf(groups, inGroup0(groups, nodeIds)).filter(({ isBootstrapped }) => isBootstrapped);
 

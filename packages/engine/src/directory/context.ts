@@ -22,9 +22,9 @@ export interface DirectoryContext extends NodeContext {
 export interface NewGroups {
   /** Whether the voters of group 0 can make the machines of all groups in this node's `groupCount`. */
   readonly canCreateAll: boolean;
-  /** Why the missing groups wait for the end of a rollout, if they do. */
+  /** Why the creation of the missing groups waits for the end of a rollout. Undefined if it does not wait. */
   readonly whyPostponed: string | undefined;
-  /** The nodes that ask for every group of this kind. */
+  /** Returns the nodes that want a replica of every group of this kind. */
   wanting(kind: string): readonly number[];
 }
 
@@ -35,31 +35,34 @@ export interface DroppedLog {
   readonly configuration: Configuration | undefined;
 }
 
-/** Carries out what the directory means for this node. */
+/** The actions with which the directory's classes start, end and delete groups on this node. */
 export interface GroupHost {
   /** Set with the option `discover`. */
   readonly newGroups: NewGroups | undefined;
   readonly pendingRepair: { covers(groupIdx: number): boolean };
-  /** Gets and checks the machines that `make` will use, and opens none. @throws as `make` does */
+  /** Creates and validates the machines that `make` will use, without opening them. @throws as `make` does */
   prepare(groupIdx: number, bootstrap: GroupBootstrap): void;
   /** @throws what the user's `stateMachines` throws */
   make(groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica): Group;
-  /** The group runs from now on. */
+  /** Called when the group has started to run on this node. */
   started(group: Group): void;
-  /** The group no longer runs. */
+  /** Called when the group has stopped running on this node. */
   ended(group: Group): void;
-  /** The group has ended here because of this entry, which its replica may not have reached. */
+  /**
+   * Called when the group has ended here because this directory entry removes the node. The group's own replica may not
+   * have executed the removal.
+   */
   left(group: Group, entry: GroupEntry): void;
-  /** Waits for the group's machines, but not for ever. Returns false if they are still busy. */
+  /** Waits for a limited time until the group's machines are idle. Returns false if they are still busy. */
   idle(group: Group): Promise<boolean>;
-  /** Waits for the group's machines as long as it takes, and deletes what they left. */
+  /** Waits without a time limit until the group's machines are idle, and then deletes what they have left behind. */
   outlast(group: Group): Promise<void>;
-  /** Keeps the log and the checkpoints of a group that has ended, where `drop` does not reach them. */
+  /** Moves the log and the checkpoints of an ended group aside, so that `drop` does not delete them. */
   setAside(groupIdx: number, gid: number): Promise<void>;
   /** Deletes everything that the disk has of the group. Calls `dropped` when that is durable. */
   drop(groupIdx: number, log: DroppedLog | undefined, dropped: () => void): Promise<void>;
   /** Deletes a checkpoint of the group that an earlier process has received in part. */
   dropPartial(groupIdx: number): void;
-  /** The directory has a new entry for some group of the cluster. */
+  /** Called when the directory has a new or changed entry for any group of the cluster. */
   listed(group: GroupInfo): void;
 }

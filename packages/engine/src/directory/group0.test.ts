@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { VirtualClock } from '@gaios/testkit';
 import { Group0 } from './group0.ts';
 
-/** A stalled replica, whose read index is two instances ahead of its log. */
+/** Starts `logBarrier` on a stalled replica, whose read index is two instances ahead of its log. */
 const beginBarrier = (signal?: AbortSignal) => {
   const clock = new VirtualClock();
   const executor = { executedUpTo: 3, availableUpTo: 5 };

@@ -21,12 +21,15 @@ export class Group0 {
     return this.#table.at(0)?.refusal(true) === undefined;
   }
 
-  /** Rejects as `Node.readBarrier` does. With `isBound`, also unless this node may propose. */
+  /**
+   * Waits until this node has caught up with group 0, and rejects as `Node.readBarrier` does. With `isBound`, it also
+   * rejects if this node may not propose in group 0.
+   */
   async barrier(options: CallOptions, isBound = false): Promise<void> {
     await this.#group(isBound).read(options);
   }
 
-  /** Whether this node still learns the log of group 0. A stalled replica does. */
+  /** Whether this node still receives the log of group 0. That is true even if its replica is stalled. */
   get isLearning(): boolean {
     const group = this.#table.at(0);
     return group !== undefined && !group.isStopped && !group.membership.hasLeft;
@@ -34,8 +37,8 @@ export class Group0 {
 
   /**
    * Resolves when the replica has learned all that was chosen before the call, so that the configuration in its view is
-   * current. It need not have executed that. Rejects as `Node.readBarrier` does, but not for a stall of this replica.
-   * While the leader is stalled, it times out.
+   * current. The replica need not have executed those instances. Rejects as `Node.readBarrier` does, except that a
+   * stall of this replica is no error. While the leader is stalled, the call times out.
    */
   async logBarrier(options: CallOptions & { readonly timeoutMs: number }): Promise<void> {
     const group = this.#table.at(0);
@@ -49,7 +52,7 @@ export class Group0 {
     throw new GaiosError(code, undefined, { facts: { groupIdx: 0, instanceId } });
   }
 
-  /** Rejects as `Node.propose` does. */
+  /** Proposes a command to the directory, and returns its result. Rejects as `Node.propose` does. */
   async propose(command: DirectoryCommand, options: CallOptions): Promise<DirectoryResult> {
     const request = { smId: DIRECTORY_SM_ID, payload: encodeCommand(command) };
     const { proposals } = this.#group(true);

@@ -1,4 +1,4 @@
-/** Every group needs a voter that is also in group 0. This is the check for nodes that leave group 0. */
+/** Checks that nodes may leave group 0. Every other group must keep a voter that is also in group 0. */
 
 import { GaiosError } from '@gaios/sm-base';
 import { boundStorage, type Configuration } from '@gaios/core';
@@ -7,8 +7,8 @@ import type { MembershipOperation } from '../api/types.ts';
 import type { CurrentGroup } from './members.ts';
 
 /**
- * Refuses a change of group 0 that would leave a group without a voter in it. Nobody could tell the directory about new
- * members of such a group, so it would never get one.
+ * Refuses a change of group 0 after which some group would have no voter that is in group 0. Nobody could tell the
+ * directory about new members of such a group, so the group could never get a new member.
  *
  * @throws GaiosError LAST_VOTER
  */

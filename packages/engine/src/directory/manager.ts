@@ -25,7 +25,7 @@ import { destroyAdvice } from '../util/advice.ts';
 import { GroupReconciler } from './reconciler.ts';
 import { StartBarrier } from './start-barrier.ts';
 
-/** Time until a group that met a shortage is started again. */
+/** How long to wait before retrying a group that could not start for lack of a resource. */
 const START_RETRY_MS = 1_000;
 /** Most groups that the status names as not bootstrapped. */
 const WAITING_GROUPS_SHOWN = 3;
@@ -44,7 +44,7 @@ export class DirectoryManager {
   readonly #replayTo: number;
   #isRead = false;
 
-  /** `stored` is what was on the disk at the start. */
+  /** `stored` has the replicas that were on the disk at the start, by group index. */
   constructor(
     node: NodeContext,
     liveness: DirectoryContext['liveness'],
@@ -73,7 +73,8 @@ export class DirectoryManager {
       nodeId,
       storageId: node.self.storageId,
       bootstrap: { members: initialMembers(options), gid: 0, life: 0, kind: '' },
-      // A cluster that manages itself begins with one voter, and adds the other groups when it has more.
+      // With `discover`, bootstrap only group 0. Such a cluster begins with one voter, and adds the other groups when
+      // it has more.
       groupCount: initialCount(options.discover === undefined ? options.groupCount : 1, stored),
       hadLog: storage.replaced !== undefined || !options.bootstrap,
       isSpread: options.discover !== undefined && options.placement !== 'everywhere',
@@ -82,7 +83,7 @@ export class DirectoryManager {
       telemetry,
       directory,
       host,
-      // Whoever waits for the deletion asks again.
+      // Ignore a failure, because the caller that waits for a replica's deletion will ask again.
       bootstrapDirectory: () =>
         void this.calls.bootstrap({ timeoutMs: options.tuning.timeoutMs }).catch(() => {}),
       changed: (groupIdx) => this.calls.check(groupIdx),
@@ -123,8 +124,9 @@ export class DirectoryManager {
   }
 
   /**
-   * Whether this replica is on its way to this node: it is a learner, and its disk is not bound yet. Calls are passed on
-   * meanwhile, and the group does not need it. The replica's own log may be too old to tell its role.
+   * Whether this replica is still being moved to this node: the node is a learner, and its disk is not bound yet.
+   * Meanwhile calls are forwarded, and the group does not depend on the replica. The role is taken from the directory,
+   * since the replica's own log may be too old to show it.
    */
   isIncoming(group: Group): boolean {
     if (group.groupIdx === 0 || group.view.bound || group.state.state !== 'joining') return false;
@@ -132,7 +134,10 @@ export class DirectoryManager {
     return members.some(({ nodeId, role }) => nodeId === this.#context.nodeId && role === 'learner');
   }
 
-  /** Whether the group was created, and is not bootstrapped as far as this node knows. It has no data, so nothing waits for it. */
+  /**
+   * Whether the group was created, but is not bootstrapped as far as this node knows. Such a group has no data, so
+   * nothing has to wait for it.
+   */
   awaitsBootstrap(groupIdx: number): boolean {
     const entry = this.machine.get(groupIdx);
     if (entry === undefined || entry.state === 'destroyed' || !awaitsBootstrap(entry)) return false;
@@ -161,7 +166,7 @@ export class DirectoryManager {
       : lines;
   }
 
-  /** Why a group does not run here. */
+  /** Returns the error that tells a caller why a group does not run here. */
   absence(groupIdx: number): GaiosError {
     return this.reconciler.absence(groupIdx);
   }
@@ -170,7 +175,10 @@ export class DirectoryManager {
     return groupIdx === 0 ? [this.machine] : [];
   }
 
-  /** A group has executed up to `upTo`. Only group 0 matters here. */
+  /**
+   * Called when a group has executed up to `upTo`. Once group 0 has replayed its log, this starts the directory's
+   * groups, and checks the waiting calls. Other groups are ignored.
+   */
   executed(groupIdx: number, upTo: number): void {
     if (groupIdx !== 0 || upTo < this.#replayTo) return;
     this.calls.check(0);
@@ -178,7 +186,10 @@ export class DirectoryManager {
     this.added.check();
   }
 
-  /** Runs the groups that the directory names so far. Call it if the replay of group 0 has to wait for an operator. */
+  /**
+   * Starts the groups that the directory lists so far. `executed` calls this after the replay of group 0. Also call it
+   * if that replay has to wait for an operator.
+   */
   startGroups(): void {
     if (this.#isRead) return;
     this.#isRead = true;
@@ -188,7 +199,7 @@ export class DirectoryManager {
 
   /**
    * Refuses a change after which no voter of the group could propose in group 0. Nobody could tell the directory about
-   * new members of such a group, so it would never get one.
+   * new members of such a group, so the group could never get a new member.
    * @throws GaiosError LAST_VOTER
    */
   checkMembers(groupIdx: number, members: readonly TargetMember[]): void {
@@ -208,13 +219,19 @@ export class DirectoryManager {
     );
   }
 
-  /** The leader or the members of the group may have changed. */
+  /**
+   * Checks whether there is anything to report to the directory. Call it when the group's leader or members may have
+   * changed.
+   */
   check({ groupIdx }: Pick<Group, 'groupIdx'>): void {
     if (groupIdx === 0) this.#reports.checkGroup0();
     else this.#reports.check(groupIdx);
   }
 
-  /** The node closes, or group 0 has stopped. */
+  /**
+   * Stops all work on the directory, and fails the waiting calls. Called when the node closes, or when group 0 has
+   * stopped.
+   */
   end(code: 'CLOSED' | 'GROUP_STOPPED', cause?: unknown): void {
     this.#reports.stop();
     this.#startBarrier.stop();
@@ -223,7 +240,7 @@ export class DirectoryManager {
     this.calls.endAll(code, cause);
   }
 
-  /** All groups. Without a directory, these are the groups that run here. */
+  /** Lists all groups of the cluster. Without a directory, it lists the groups that run here. */
   show(): GroupInfo[] {
     const { table } = this.#context;
     const entries = this.machine.entries;
@@ -258,15 +275,19 @@ export class DirectoryManager {
   info(entry: Omit<GroupInfo, 'runsHere'>): GroupInfo {
     const group = this.#context.table.at(entry.groupIdx);
     const runsHere = group !== undefined && group.bootstrap.life === entry.life;
-    // The directory learns the gid of an initial group only with the first change that is reported of it.
+    // If the entry has no gid, take it from the running group. The directory learns the gid of an initial group only
+    // when the group's first change is reported.
     const gid = entry.gid === 0 && runsHere ? group.gid : entry.gid;
     if (entry.groupIdx !== 0 || group === undefined) return { ...entry, gid, runsHere };
-    // For the members of group 0, its own log is the source. Every node has it.
+    // Take the members of group 0 from its own log, which every node has, instead of from the entry.
     const { version } = group.view.configuration;
     return { ...entry, gid, version, members: toTarget(group.members), runsHere };
   }
 
-  /** Runs `work` during an execution, which must not fail because of it. */
+  /**
+   * Runs `work`, and logs any error instead of throwing. It is called while group 0 executes an entry, and must not
+   * fail that.
+   */
   #safely(work: () => void): void {
     try {
       work();

@@ -1,4 +1,4 @@
-/** The one way for purges, backups and removals to ask who the members of any group are now. */
+/** Finds out the current members of any group. Purges, backups and removals all use these functions. */
 
 import type { GroupDirectory, TargetMember } from '@gaios/config-sm';
 import { membersOf, type Configuration } from '@gaios/core';
@@ -21,13 +21,16 @@ export interface Members {
   readonly members: readonly TargetMember[];
   /** The voters that a change under way replaces. */
   readonly outgoing: readonly TargetMember[];
-  /** Includes the voters that are leaving. */
+  /** The ids of all members, including the voters that are leaving. */
   readonly nodeIds: readonly number[];
 }
 
 export type CurrentGroup = Omit<GroupInfo, keyof Members> & Members;
 
-/** The newest configuration of a group that runs here. The log of a node that has left ends there, so it asks the members. */
+/**
+ * Returns the newest known configuration of a group that runs here. If this node is not a member, its log has no later
+ * changes, so it asks the members.
+ */
 const newestOf = async ({ node, groups }: Sources, groupIdx: number): Promise<Configuration | undefined> => {
   const group = groups.at(groupIdx);
   if (group === undefined) return undefined;
@@ -42,11 +45,15 @@ const newestOf = async ({ node, groups }: Sources, groupIdx: number): Promise<Co
   return told.version > view.configuration.version ? told : view.configuration;
 };
 
-/** The newest of what the group's own log, its members and the directory say. The directory hears of a change late. */
+/**
+ * Returns the members of a group according to the newest of three sources: the group's own log, its members' answers,
+ * and the directory. The directory alone is not enough, since it hears of a change late.
+ */
 export const currentMembers = async (sources: Sources, groupIdx: number): Promise<Members> => {
   const own = await newestOf(sources, groupIdx);
   const entry = sources.directory.machine.get(groupIdx);
-  // After a repair, the log continues from an earlier version than the one that the directory has.
+  // The group's own configuration also wins if it comes from a repair of the directory's generation. A repaired log may
+  // continue from an earlier version than the directory has.
   const isOwnNewer =
     own !== undefined &&
     (entry === undefined ||

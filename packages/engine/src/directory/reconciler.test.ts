@@ -32,7 +32,7 @@ const stored = (
   return { stored: { groupIdx: GROUP, meta }, tail: [] };
 };
 
-/** What happens to the group at a start if the directory lists other members as of instance 50. */
+/** Returns what happens to the group at a start, if the directory lists other members as of instance 50. */
 const fateOf = (disk: StoredReplica, change: Partial<GroupEntry> = {}, isPending = false): string => {
   const entry: GroupEntry = {
     groupIdx: GROUP,
@@ -156,7 +156,7 @@ test('a group that ends during a membership change is deleted only once, so that
         return true;
       },
     },
-    // This ends the membership change, too.
+    // Like the real `retire`, this also ends the membership change.
     retire: () => {
       const then = ended;
       ended = () => {};

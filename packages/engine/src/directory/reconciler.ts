@@ -1,11 +1,12 @@
 /**
- * Decides which groups run on this node: those of the options until there is a directory of groups, and then those of
- * which the directory names this node a member. Every decision follows from what the directory says now, what runs, and
- * what is on the disk. So after a crash at any step, repeating the decision completes it.
+ * Decides which groups run on this node. Until there is a directory of groups, they are the groups of the options.
+ * After that, they are the groups for which the directory lists this node as a member. Every decision follows from what
+ * the directory says now, what runs, and what is on the disk. So after a crash at any step, repeating the decision
+ * completes the work.
  *
- * The data on disk says to which incarnation of its index it belongs (docs/membership.md, "Kinds and incarnations"). An
- * older incarnation is deleted durably before the next one starts. A younger incarnation is left alone, because this
- * node has not executed the directory that far yet.
+ * A group index can be reused, and the data on disk says to which incarnation it belongs (docs/membership.md, "Kinds
+ * and incarnations"). An older incarnation is deleted durably before the next one starts. An incarnation that is newer
+ * than the directory's entry is left alone, because this node has not executed the directory that far yet.
  */
 
 import { mayDelete, type Proof } from '@gaios/checkpoint/internal';
@@ -54,13 +55,16 @@ export interface GroupReconcilerParts {
   readonly reconcileLater: (groupIdx: number) => void;
   /** Bootstraps the directory, unless it exists. */
   readonly bootstrapDirectory: () => void;
-  /** Something has happened that a caller may wait for. */
+  /** Called when the group's state on this node has changed, so that waiting calls are checked again. */
   readonly changed: (groupIdx: number) => void;
 }
 
 const NOTHING: StoredReplica = { stored: undefined, tail: [] };
 
-/** The directory has recorded the end of the group or of this node's membership, or a quorum of the group has. */
+/**
+ * The proof that allows a replica to be deleted: the directory, or a quorum of the group, has recorded the end of the
+ * group or of this node's membership.
+ */
 const SETTLED: Proof = { kind: 'removal', isSettled: true };
 
 const NOT_SET_ASIDE =
@@ -73,8 +77,8 @@ export class GroupReconciler {
   /** Groups that are being ended or deleted. */
   readonly #leaving = new Set<number>();
   /**
-   * Groups that are gone while a machine of theirs is still busy. It may write to files that the next incarnation would
-   * use, so the next incarnation has to wait.
+   * Groups that have ended while one of their machines is still busy. That machine may write to files that the group's
+   * next incarnation would use, so the next incarnation has to wait.
    */
   readonly #lingering = new Set<number>();
   /** Groups that this node is a member of but cannot run, and why. */
@@ -84,8 +88,8 @@ export class GroupReconciler {
   /** Initial groups that peers want to bootstrap together with this node. */
   readonly #missed = new Set<number>();
   /**
-   * The numbers of proposals and requests at which a new replica must continue, for each group that has ended on this
-   * node.
+   * For each group that has ended on this node: the sequence numbers of proposals and requests from which a new replica
+   * of the group must continue.
    */
   readonly #numbers = new Map<number, Numbers>();
   /** Number of initial groups, according to the disk. */
@@ -115,21 +119,23 @@ export class GroupReconciler {
    * bootstrapped. The directory tells what became of the others.
    */
   begin(): void {
-    // A first instance that this disk has only accepted may be chosen, and name fewer groups than the options do.
+    // Count the node as new only if group 0 has nothing at all on disk. Even a first instance that this disk has merely
+    // accepted may be chosen, and may name fewer groups than the options do.
     const isNew = endOf(this.#onDisk.get(0) ?? NOTHING) === 0;
     const { groupCount, host, bootstrap } = this.#parts;
     const starting = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx).filter((groupIdx) => {
       const { life, gid } = storedIncarnation(this.#onDisk.get(groupIdx) ?? NOTHING);
       return groupIdx === 0 || (life === 0 && (isNew || gid !== 0));
     });
-    // If the machines of one group are refused, those of the others must not have changed their files.
+    // Validate the machines of all groups before starting any. If one group's machines are refused, the machines of the
+    // other groups must not have changed their files.
     for (const groupIdx of starting) host.prepare(groupIdx, bootstrap);
     for (const groupIdx of starting) this.#startInitial(groupIdx);
   }
 
   /**
-   * This node has executed what its disk has of the directory. If there is no directory, the missing initial groups
-   * may start, once that is certain.
+   * Called when this node has replayed the directory from its disk. If there is no directory, the missing initial
+   * groups are queued to start, once a read barrier has confirmed that there is none.
    */
   directoryRead(): void {
     this.#hasBegun = true;
@@ -141,8 +147,8 @@ export class GroupReconciler {
   }
 
   /**
-   * A peer speaks of an initial group that this node does not know. Its options name fewer groups than those of the
-   * first start, and its disk, which would know the group, is new.
+   * Queues the start of an initial group that a peer has mentioned, and that this node does not know. That happens if
+   * this node's options name fewer groups than the cluster began with, and its disk is new.
    */
   met(groupIdx: number): void {
     if (groupIdx > GROUP_IDX_MAX || this.#met.has(groupIdx)) return;
@@ -151,8 +157,9 @@ export class GroupReconciler {
   }
 
   /**
-   * A peer waits for this node to bootstrap an initial group. This node did not start it, because its options name fewer
-   * groups, or because its disk had nothing of the group and there was a directory already.
+   * Queues the start of an initial group that a peer waits to bootstrap with this node. This node did not start the
+   * group, because its options name fewer groups, or because its disk had nothing of the group and there was a
+   * directory already.
    */
   missed(groupIdx: number): void {
     if (this.#missed.has(groupIdx) || groupIdx >= Math.max(this.#parts.groupCount, this.groupCount)) return;
@@ -160,7 +167,10 @@ export class GroupReconciler {
     this.#parts.awaitBarrier(groupIdx);
   }
 
-  /** What this node knows of the directory was current at some time after `awaitBarrier` was called. */
+  /**
+   * Starts the group if it should run here. Called after `awaitBarrier`, once this node's copy of the directory is
+   * known to have been current at some time since that call.
+   */
   barrierPassed(groupIdx: number): void {
     const { directory, table } = this.#parts;
     const entry = directory.get(groupIdx);
@@ -169,7 +179,7 @@ export class GroupReconciler {
     else if (directory.entries.length === 0 && groupIdx < this.groupCount) this.#startInitial(groupIdx);
   }
 
-  /** The directory has news of a group. */
+  /** Starts, drains, ends or deletes this node's replica of a group, as the group's entry in the directory demands. */
   reconcile(groupIdx: number): void {
     const entry = this.#parts.directory.get(groupIdx);
     if (entry === undefined || groupIdx === 0 || this.#leaving.has(groupIdx)) return;
@@ -186,18 +196,21 @@ export class GroupReconciler {
   }
 
   /**
-   * Whether a replica that has taken part in a former generation must end, even if the directory names this node again.
-   * Together with others of its kind, it could go on with a second history.
+   * Whether a replica must end because it took part in a generation that a repair has ended. That holds even if the
+   * directory lists this node again: together with other such replicas, it could continue a second history.
    */
   #missedRepair({ groupIdx, view }: Group, entry: GroupEntry): boolean {
     if (!view.bound || !isSuperseded(entry, view.configuration)) return false;
     if (!this.#parts.host.pendingRepair.covers(groupIdx)) return true;
-    // This node may still discard its pending repair.
+    // Keep the replica for its pending repair, but check again later, since this node may still discard that repair.
     this.#parts.reconcileLater(groupIdx);
     return false;
   }
 
-  /** Whether a replica may hold writes that a repair has lost. A new replica only passes through the former generations. */
+  /**
+   * Whether a replica may hold writes that a repair has lost, because it was a member in a generation that the repair
+   * has ended. This is false for a new replica, which only passes through former generations as it learns the log.
+   */
   #isShutOut(groupIdx: number, own: Configuration | undefined): boolean {
     const { directory, nodeId, storageId } = this.#parts;
     const disk = own && memberOf(own, nodeId)?.storageId;
@@ -212,13 +225,14 @@ export class GroupReconciler {
       membership.askHowFar();
       return this.#parts.reconcileLater(groupIdx);
     }
-    // If this node was asked for the change, the caller has to be told first that it is done.
+    // If this node is carrying out the change itself, end the group only after the caller has been told that the change
+    // is done.
     if (!membership.isChanging(() => this.reconcile(groupIdx))) this.#end(group, entry);
   }
 
   /**
-   * Whether this disk's own log tells of its removal, while the entry may be from before it joined. Such an entry is no
-   * proof that a quorum has stored the removal (M5).
+   * Whether this disk's own log has removed the disk at a later version than the directory's entry has. The entry may
+   * then date from before this node joined, and does not prove that a quorum has stored the removal (M5).
    */
   #isRemovalUnreported(entry: GroupEntry, own: Configuration | undefined): boolean {
     const { version = 0, formerDisks = [] } = own ?? {};
@@ -228,8 +242,8 @@ export class GroupReconciler {
   }
 
   /**
-   * Whether this node may be among the initial voters of a group of which the directory has not heard yet. A node that
-   * joins the cluster starts all initial groups, too, but only to learn them.
+   * Whether this node may be one of the initial voters of a group that has not reported to the directory yet. A node
+   * that joins the cluster later also starts all initial groups, but only to learn their logs.
    */
   #mayBootstrap({ version }: GroupEntry, { bootstrap }: Group): boolean {
     const { nodeId, hadLog } = this.#parts;
@@ -249,8 +263,8 @@ export class GroupReconciler {
   }
 
   /**
-   * Whether this incarnation of a group has ended here, so that this disk never votes in it again. The group must not
-   * run here.
+   * Whether this incarnation of a group has ended on this node, so that this disk never votes in it again. Call it only
+   * for a group that does not run here.
    */
   isOver(groupIdx: number, incarnation: number): boolean {
     const entry = this.#parts.directory.get(groupIdx);
@@ -259,8 +273,9 @@ export class GroupReconciler {
   }
 
   /**
-   * Deletes what is left of a group that has ended here: files of which no log tells, or a replica that stays only because
-   * there is no directory. Without one, the next start would take the group for new.
+   * Deletes what is left of a group that has ended here. That may be files that belong to no log, or a removed replica
+   * that stays only because there is no directory. In the second case, it creates the directory first, since the next
+   * start would otherwise take the deleted group for a new one.
    */
   dropLeftovers(groupIdx: number): void {
     const { directory, table } = this.#parts;
@@ -270,12 +285,12 @@ export class GroupReconciler {
     if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx, SETTLED);
   }
 
-  /** The groups whose machines could not be made for a lasting reason. */
+  /** The groups whose machines could not be created, except those that only wait for a resource and will be retried. */
   get failed(): number[] {
     return [...this.#failed].flatMap(([groupIdx, { error }]) => (isShortage(error) ? [] : groupIdx));
   }
 
-  /** Why a group does not run here. */
+  /** Returns the error that tells a caller why a group does not run here. */
   absence(groupIdx: number): GaiosError {
     const { table, directory } = this.#parts;
     const entry = directory.get(groupIdx);
@@ -294,7 +309,10 @@ export class GroupReconciler {
     return new GaiosError('UNKNOWN_GROUP', detail, { facts: { groupIdx, state, gid, members } });
   }
 
-  /** A key leads to a missing group if a class spreads its keys over more groups than the options create. */
+  /**
+   * Returns advice to raise `groupCount`, if a class spreads its keys over more groups than the options create. That is
+   * how a key can lead to a group that does not exist. Otherwise returns ''.
+   */
   #groupCountAdvice(groupIdx: number): string {
     const { table, groupCount } = this.#parts;
     const machine = table
@@ -316,8 +334,9 @@ export class GroupReconciler {
     const { groupIdx } = entry;
     const stored = this.#onDisk.get(groupIdx);
     const disk = stored === undefined ? undefined : storedIncarnation(stored);
-    // A new replica has no log until its first checkpoint is installed. A partial checkpoint is never the last copy of
-    // anything, so the directory need not be current.
+    // If the group is over here, delete any partly received checkpoint. A new replica has no log until its first
+    // checkpoint is installed, so it can leave such files behind. They are never the last copy of anything, so the
+    // directory need not be current for this.
     if (disk === undefined && this.isOver(groupIdx, entry.life)) this.#parts.host.dropPartial(groupIdx);
     const isOld = disk !== undefined && !isSameIncarnation(disk, entry);
     if (isOld && disk.life > entry.life) return;
@@ -328,12 +347,15 @@ export class GroupReconciler {
       const isSettled = !this.#isRemovalUnreported(entry, disk.configuration);
       const log = { ...disk, chosenUpTo: stored === undefined ? 0 : endOf(stored) };
       if (this.#drop(groupIdx, { kind: 'removal', isSettled }, log)) return;
-      // Only a group that runs can ask the members.
+      // The removal is not known to be settled. So go on to start the group, since only a running group can ask the
+      // members, and check again later.
       this.#parts.reconcileLater(groupIdx);
     }
-    // If there is something on disk, it is newer than the directory, and says that this node is or was a member.
+    // Only a node without data counts as outside the group here. Any data that is still on disk at this point is newer
+    // than the directory, and says that this node is or was a member.
     const isOut = disk === undefined && !isMember(entry, this.#parts.nodeId);
-    // An initial group whose members never changed. Its members know it from their options.
+    // `isByOptions`: this is an initial group whose members have never changed, so its members start it from their
+    // options.
     const isByOptions =
       entry.life === 0 && entry.version === 0 && disk === undefined && !this.#met.has(groupIdx);
     if (isByOptions && directoryIsCurrent && this.#missed.has(groupIdx) && !isOut)
@@ -391,7 +413,8 @@ export class GroupReconciler {
     const { hadLog, host, directory } = this.#parts;
     const numbers = this.#numbers.get(groupIdx);
     const { gid = 0, version = 0 } = (groupIdx === 0 ? undefined : directory.get(groupIdx)) ?? {};
-    // This disk may have had a replica of the group before, and nothing on it tells.
+    // An empty replica of an existing group must not vote before the directory's version (`joinsAt`). This disk may
+    // have had a replica of the group before, of which no trace is left.
     const empty = version === 0 ? NOTHING : { ...NOTHING, joinsAt: { gid, version } };
     const onDisk = this.#onDisk.get(groupIdx) ?? empty;
     const stored = numbers === undefined ? onDisk : { ...onDisk, numbers };
@@ -403,7 +426,8 @@ export class GroupReconciler {
     const isGone = entry.state === 'destroyed' || bootstrap.life < entry.life;
     const code: EndCode = isGone ? 'GROUP_DESTROYED' : 'NOT_A_MEMBER';
     const facts = { groupIdx, gid: group.gid };
-    // First, because whoever is told of the end calls `reconcile` again, and nothing may be deleted twice.
+    // Mark the group as leaving before anything else. Code that is told of the end calls `reconcile` again, and must
+    // not delete the group a second time.
     this.#leaving.add(groupIdx);
     group.retire(isGone ? new GaiosError(code, undefined, { facts }) : this.#notMember(entry), code);
     this.#numbers.set(groupIdx, group.view.numbers);
@@ -427,7 +451,10 @@ export class GroupReconciler {
     this.reconcile(groupIdx);
   }
 
-  /** Returns false if the gate refuses. */
+  /**
+   * Deletes the group's data, or sets it aside if a repair has shut the replica out. Returns false, and does nothing,
+   * if `mayDelete` does not accept the proof.
+   */
   #drop(groupIdx: number, proof: Proof, log?: DroppedLog, dropped?: () => void): boolean {
     if (!mayDelete({ kind: 'replica' }, proof)) return false;
     if (this.#parts.table.at(groupIdx) !== undefined)
@@ -460,9 +487,10 @@ const isSuperseded = (entry: GroupEntry | undefined, own: Configuration | undefi
   own !== undefined && entry?.formerGids?.includes(own.gid) === true;
 
 /**
- * Whether the node is no longer a member. Its own log may know a younger membership than the directory, which is not
- * told when only a disk is bound. Versions are instances, and a repair may continue from an earlier instance than the
- * one that the directory has. So if the log says that the directory's generation is over, the directory does not count.
+ * Whether the node has left the group. The node's own log can overrule the directory, because it may have a newer
+ * membership: the directory is not told when only a disk is bound. Comparing versions is not enough, though. They are
+ * instance numbers, and a repair may continue from an earlier instance than the directory has. So if the log says that
+ * the directory's generation is over, the log counts as newer.
  */
 const hasLeft = (entry: GroupEntry, nodeId: number, own: Configuration | undefined): boolean => {
   if (isMember(entry, nodeId)) return false;

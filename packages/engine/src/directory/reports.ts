@@ -21,13 +21,16 @@ import { bootstrappedCount } from '../recovery/bootstrap.ts';
 import type { DirectoryContext } from './context.ts';
 import type { GroupReconciler } from './reconciler.ts';
 
-/** Most proposals under way at once. Group 0 has other work, too. */
+/** The most reports that are under way at once. The limit leaves group 0 room for its other work. */
 const AT_ONCE = 256;
 /** How long the report of a bootstrap waits for voters that are up and do not run the group yet, in election timeouts. */
 const BOOTSTRAP_PATIENCE = 3;
-/** How often per heartbeat interval a bootstrap is checked at first. A caller of `createGroup` waits for it. */
+/**
+ * How often per heartbeat interval a new group is checked during its first interval, since `createGroup` waits for the
+ * report.
+ */
 const BOOTSTRAP_CHECKS = 20;
-/** Stands for the node itself in the list of groups to check. */
+/** A pseudo group index in `#pending`, which stands for the report about the node itself. */
 const SELF = -1;
 
 export class DirectoryReports implements Due {
@@ -52,17 +55,23 @@ export class DirectoryReports implements Due {
     this.#ticked = ticked;
   }
 
-  /** The directory's entry of a group has changed, or its leader, or its members. */
+  /**
+   * Schedules a check for anything to report about a group. Call it when the group's entry, leader or members have
+   * changed.
+   */
   check(groupIdx: number): void {
     const { deadlines } = this.#context;
     if (this.#stopped) return;
     this.#pending.add(groupIdx);
-    // Done later, when the deadlines fire, because this may be called during an execution.
+    // Run the check from a deadline instead of directly, because this method may be called during an execution.
     if (this.heapIndex < 0 || this.dueMs > this.#context.clock.monotonicMs())
       deadlines.set(this, this.#context.clock.monotonicMs());
   }
 
-  /** The leader or the members of group 0 have changed, and with them who has to report. */
+  /**
+   * Checks the groups for which another node may now have to report. Call it when the leader or the members of group 0
+   * have changed.
+   */
   checkGroup0(): void {
     const { directory, table } = this.#context;
     for (const { groupIdx, state } of directory.entries) {
@@ -71,7 +80,10 @@ export class DirectoryReports implements Due {
     }
   }
 
-  /** The directory has just appeared, or its entry of group 0 has changed. */
+  /**
+   * Checks whether this node has to announce its kinds. Call it when the directory appears, or its entry for group 0
+   * changes.
+   */
   checkSelf(): void {
     this.check(SELF);
   }
@@ -110,12 +122,15 @@ export class DirectoryReports implements Due {
       const result = await group0.propose(command, { timeoutMs: options.tuning.timeoutMs });
       if (!result.done) telemetry.log('debug', 'the directory did not accept a report', { command, result });
     } catch (error) {
-      // The report is proposed again as long as it is true.
+      // Only log the error. The report is proposed again for as long as it applies.
       telemetry.log('debug', 'a report to the directory failed, and will be retried', { command, error });
     }
   }
 
-  /** What to report about a group. `later`: nothing now, but check again. */
+  /**
+   * Returns the command to report for a group. `later` means that there is nothing to report yet, but the group must be
+   * checked again.
+   */
   #said(groupIdx: number, nowMs: number): DirectoryCommand | 'nothing' | 'later' {
     if (this.#context.directory.get(0) === undefined) return this.#bootstrap(groupIdx);
     if (groupIdx === SELF) return this.#announcement();
@@ -134,9 +149,11 @@ export class DirectoryReports implements Due {
   }
 
   /**
-   * Whether the bootstrap of a group may be reported. From then on, a voter without the log waits to learn it. So a quorum
-   * must know that instance 1 is chosen, which it does once it has voted on instance 2. And the caller of `createGroup`
-   * may then turn to any voter that is up, or to any node that runs every group, so the report waits a while for those.
+   * Whether the bootstrap of a group may be reported. After the report, a voter without the log only waits to learn the
+   * log. So a quorum must know by then that instance 1 is chosen, which it does once it has voted on instance 2.
+   *
+   * After the report, the caller of `createGroup` may also call any voter that is up, or any node that runs every
+   * group. So the report waits a while for these nodes to have the group.
    */
   #hasBegun({ groupIdx, view, membership, bootstrap }: Group, nowMs: number): boolean {
     const { liveness, nodeId: self, options } = this.#context;
@@ -156,9 +173,10 @@ export class DirectoryReports implements Due {
   }
 
   /**
-   * While there is no directory, looks for initial groups that were bootstrapped later than the cluster, as Gaios 0.7.0 and
-   * earlier did when `groupCount` was raised. The configuration of group 0 does not count them. So the directory has
-   * to name them before somebody creates another group under the same index.
+   * Returns the command that creates the directory, if there is none yet and this initial group was bootstrapped later
+   * than the cluster. Gaios 0.7.0 and earlier made such groups when `groupCount` was raised. The configuration of group
+   * 0 does not count them, so the directory has to list them before somebody creates another group under the same
+   * index.
    */
   #bootstrap(groupIdx: number): DirectoryCommand | 'nothing' | 'later' {
     const { table, directory } = this.#context;
@@ -183,7 +201,7 @@ export class DirectoryReports implements Due {
   #announcement(): DirectoryCommand | 'nothing' {
     const { directory, nodeId } = this.#context;
     const { groupKinds } = this.#context.options;
-    // Every node runs the kind '', but the directory takes only what is listed.
+    // Add the kind '', which every node runs, because the directory accepts only the kinds that a node lists.
     const kinds = groupKinds && [...new Set([...groupKinds, ''])].slice(0, GROUP_KINDS_MAX);
     const announced = directory.announced(nodeId);
     const isSaid = announced !== undefined && JSON.stringify(announced.kinds) === JSON.stringify(kinds);
@@ -198,7 +216,8 @@ export class DirectoryReports implements Due {
     this.#drainingSinceMs.set(groupIdx, sinceMs);
     const waitsFor = members.map((member) => member.nodeId).filter((id) => !drained.includes(id));
     const group = table.at(groupIdx);
-    // A backup that has marked the group would have to begin again without its checkpoint.
+    // The group is not drained while a backup still needs its checkpoint. That backup would otherwise have to begin
+    // again.
     const isDrained = group?.hurryBackup?.() !== true && (group?.calls ?? 0) === 0;
     if (waitsFor.includes(nodeId) && isDrained) return { op: 'drained', groupIdx, gid, life, nodeId };
     if (table.at(0)?.leads !== true) return 'later';
@@ -208,15 +227,16 @@ export class DirectoryReports implements Due {
   }
 }
 
-/** Whether the group's last change is a repair of the generation that the directory has. */
+/** Whether the group's last change is a repair that has ended the generation that the directory still lists. */
 const isJustRepaired = ({ view: { configuration } }: Group, { gid }: GroupEntry): boolean => {
   const era = configuration.formerEras?.at(-1);
   return era?.gid === gid && era.upTo === configuration.version;
 };
 
 /**
- * The command that ends the former generation on all nodes. It waits for no leader, because the other survivors may have
- * discarded the repair. They then learn the group from this replica, which must have its state.
+ * Returns the report of a repair, which ends the former generation on all nodes. The report does not wait for a leader,
+ * because the other survivors may have discarded the repair. They then learn the group from this replica, so the report
+ * does wait until this replica has executed the repair.
  */
 const repairOf = ({ groupIdx, view, members, executor }: Group): DirectoryCommand | 'later' => {
   const { gid, version, formerEras = [] } = view.configuration;
@@ -230,7 +250,8 @@ const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' |
   const { configuration, gid } = group.view;
   const { version, formerEras = [] } = configuration;
   const formerGids = formerEras.map((era) => era.gid);
-  // After a repair, a group may continue from an earlier instance than the one that the directory has.
+  // Report a repair whatever its version, since a repaired group may continue from an earlier instance than the
+  // directory has.
   const isRepaired = formerGids.includes(entry.gid);
   if (!isRepaired && version <= entry.version) return 'nothing';
   const members = toTarget(group.members);
@@ -241,7 +262,8 @@ const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' |
   )
     return 'nothing';
   const isLeaving = entry.members.some((old) => !members.some((member) => member.nodeId === old.nodeId));
-  // A removed node stops its replica when it executes this command. By then, a quorum must be able to do without it.
+  // Report a removal only when a quorum has stored it, and so can do without the removed node. That node stops its
+  // replica when it executes this command.
   if (isLeaving && !group.membership.isSettled(configuration)) {
     group.membership.askHowFar();
     return 'later';

@@ -1,8 +1,8 @@
 /**
- * Groups that this node would start without any data on disk. After a crash, this node may have executed less of group
- * 0 than before. A group that looks new may then have been destroyed since, and this node may have forgotten the
- * promises that it gave in it. So each such group waits for a linearizable read of group 0 that began after the group
- * was added here, which proves that the directory on this node is up to date.
+ * Delays the start of groups for which this node has no data on disk. After a crash, this node may have executed less
+ * of group 0 than before. A group that looks new may then have been destroyed since, and this node may have forgotten
+ * the promises that it made in that group. So each such group waits for a linearizable read of group 0 that began after
+ * the group was queued here. That read proves that this node's copy of the directory is up to date.
  */
 
 import type { Due } from '../util/deadlines.ts';
@@ -43,8 +43,8 @@ export class StartBarrier implements Due {
   async #ask(asked: ReadonlySet<number>): Promise<void> {
     const { tuning } = this.#context.options;
     let directoryIsCurrent = true;
-    // Only with a bound disk: a disk that group 0 will never bind has to be emptied, and that would end a group that
-    // was bootstrapped on it.
+    // The barrier passes only if group 0 has bound this disk. A disk that group 0 will never bind has to be emptied,
+    // and that would destroy any group that was bootstrapped on it.
     await this.#context.group0.barrier({ timeoutMs: tuning.timeoutMs }, true).catch(() => {
       directoryIsCurrent = false;
     });

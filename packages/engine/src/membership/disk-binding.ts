@@ -1,6 +1,6 @@
 /**
- * Follows what happens to this node's own disk in one group, for events and `/status` (docs/recovery.md, "A disk is
- * lost"). What the leader does about the disk is reported by the leader (membership.ts).
+ * Tracks whether this node's own disk is bound in one group, for events and `/status` (docs/recovery.md, "A disk is
+ * lost"). The leader reports its own steps to bind the disk separately (membership.ts).
  */
 
 import type { Identity } from '@gaios/sm-base';
@@ -24,7 +24,10 @@ export class DiskBinding {
   #line: string | undefined;
   #isRoutine = true;
 
-  /** `isPlaced`: the directory has made this node start the group, so a former disk is on its way back. */
+  /**
+   * `isPlaced` says that the directory has made this node start the group. If the log then lists this disk as a former
+   * one, the replica is returning to the group.
+   */
   constructor(
     self: Identity,
     tell: (step: DiskStep, line: string, isRoutine: boolean) => void,
@@ -36,12 +39,15 @@ export class DiskBinding {
     this.#tell = tell;
   }
 
-  /** For people. Empty if there was never anything to report. */
+  /** The status line about the disk's last step. Empty if there was never anything to report. */
   get lines(): readonly string[] {
     return this.#line === undefined ? [] : [this.#line];
   }
 
-  /** False if this disk replaces a lost one, or has lost its binding for good. Joining and leaving a group are routine. */
+  /**
+   * Whether the disk's state is routine, as joining and leaving a group are. False if the disk replaces a lost one, or
+   * has lost its binding for good.
+   */
   get isRoutine(): boolean {
     return this.#isRoutine || this.#step === 'bound';
   }
@@ -54,7 +60,8 @@ export class DiskBinding {
     const step = this.#stepOf(sight);
     if (step === undefined) return this.#leave(sight);
     if (step === this.#step) return;
-    // The disk may fall behind again for a moment. That is not worth an event.
+    // Do not report a step back from `caughtUp` to `rebuilding`. The disk may fall behind for a moment, which is not
+    // worth an event.
     if (step === 'rebuilding' && this.#step === 'caughtUp') return;
     this.#step = step;
     this.#line =
@@ -67,7 +74,7 @@ export class DiskBinding {
     this.#tell(step, this.#line, this.#isRoutine);
   }
 
-  /** If the node is no member any more, no disk will be bound. Drops what was reported before. */
+  /** Clears the reported step if this node has left the group, since no disk of it will be bound then. */
   #leave({ configuration }: DiskSight): void {
     if (isInitial(configuration) || memberOf(configuration, this.#self.nodeId) !== undefined) return;
     this.#step = undefined;
@@ -88,8 +95,8 @@ export class DiskBinding {
 }
 
 /**
- * For a disk that has lost its binding. Outside group 0 that is routine: replicas move, and a node that restarts
- * executes old moves again. Only group 0 never takes a disk back.
+ * Returns the status line for a disk that has lost its binding. Outside group 0 that is routine: replicas move between
+ * nodes, and a node that restarts executes old moves again. Only group 0 never binds a former disk again.
  */
 export const formerLine = (groupIdx: number, { nodeId }: Identity, configuration: Configuration): string => {
   const isMember = memberOf(configuration, nodeId) !== undefined;
@@ -117,7 +124,7 @@ const lineOf = (
   }[step];
 };
 
-/** Why this node, whose disk is not bound, does not take part yet. For people. */
+/** Returns a text for people that says why this node, whose disk is not bound, does not take part in the group. */
 export const unboundReason = (
   groupIdx: number,
   configuration: Configuration,

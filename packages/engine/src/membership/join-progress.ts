@@ -1,11 +1,11 @@
-/** Follows the nodes that a change of members waits for, while they get their state. */
+/** Tracks the progress of the nodes that a change of members waits for, while they fetch the group's state. */
 
 import type { FactMessageOf, MembershipChanger } from '@gaios/config-sm';
 import type { LongOperations } from '../context/long-operations.ts';
 
 type Bytes = Pick<FactMessageOf<'Facts'>, 'bytesDone' | 'bytesTotal' | 'loadSteps'>;
 
-/** What this node tells of itself. */
+/** Returns this node's progress in receiving and loading checkpoints, which it reports to its peers in `Facts`. */
 export const ownBytes = (operations: LongOperations): Bytes => {
   let [bytesDone, bytesTotal] = [0, 0];
   for (const { done, total = 0 } of operations.list(({ kind }) => kind === 'receive' || kind === 'load')) {
@@ -22,7 +22,10 @@ export const ownBytes = (operations: LongOperations): Bytes => {
 export class JoinProgress {
   readonly #changer: MembershipChanger;
   readonly #operations: LongOperations;
-  /** `behind` is the least so far: a node that only keeps pace with the log will never arrive. */
+  /**
+   * The progress of each awaited node. `behind` is its smallest lag so far, so that only a new minimum counts as
+   * progress: a node that merely keeps pace with the log will never catch up.
+   */
   readonly #nodes = new Map<
     number,
     { readonly behind: number; readonly done: number; readonly total: number; readonly steps: number }
@@ -33,11 +36,15 @@ export class JoinProgress {
     this.#operations = operations;
   }
 
-  /** Call after each round of facts. Returns whether a node has come closer. */
+  /**
+   * Updates the progress, and returns whether any awaited node has advanced. Call it after each round of `Facts`
+   * answers.
+   */
   update(bytesOf: (nodeId: number) => Bytes | undefined): boolean {
     let hasMoved = false;
     const { awaited } = this.#changer;
-    // A later step may wait for the same node, and measure it in another way.
+    // Forget the nodes that are not awaited any more. A later step may wait for the same node, and measure its lag
+    // differently.
     for (const nodeId of this.#nodes.keys())
       if (!awaited.some((each) => each.nodeId === nodeId)) this.#nodes.delete(nodeId);
     for (const { nodeId, behind, answers } of awaited) {
@@ -57,7 +64,10 @@ export class JoinProgress {
     return hasMoved;
   }
 
-  /** Once for all groups. */
+  /**
+   * Lists the peer's progress among this node's long operations. Each peer is listed only once, however many groups
+   * wait for it.
+   */
   #show(peer: number): void {
     if (this.#operations.list((each) => each.kind === 'join' && each.peer === peer).length > 0) return;
     this.#operations.begin({ kind: 'join', peer }, () => {

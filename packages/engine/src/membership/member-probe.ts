@@ -1,7 +1,7 @@
 /**
- * What a node knows of the other members of a group (`GroupFacts`). It asks them in rounds, and only while it is
- * changing the membership or has a duty as the leader. A round ends when every peer that is up has answered, or after
- * an interval.
+ * Collects what a node knows about the other members of a group (`GroupFacts`). The node asks them in rounds, and only
+ * while it is changing the membership or has a duty as the leader. A round ends when every peer that is up has
+ * answered, or after an interval.
  */
 
 import type { Identity } from '@gaios/sm-base';
@@ -35,9 +35,9 @@ export class MemberProbe {
   #waitingFor: Set<number> | undefined;
   #roundEndsMs = Infinity;
   /**
-   * What this node knew to be chosen when the round began. If a peer does not answer, the answers of the others are an
-   * interval old when the round ends. Compared with what is chosen by then, all of them would look behind in a busy
-   * group.
+   * The last instance that this node knew to be chosen when the round began. The peers' progress is compared with this
+   * value. If one peer does not answer, the other answers are an interval old when the round ends. In a busy group,
+   * they would all look behind if they were compared with what is chosen by then.
    */
   #chosenWhenAsked = 0;
   #configuration: Configuration | undefined;
@@ -71,7 +71,7 @@ export class MemberProbe {
     return asked;
   }
 
-  /** Returns the configuration in the answer, if it has one. */
+  /** Records a peer's answer. Returns the configuration in the answer, if it has one. */
   answered({ nodeId, storageId }: Identity, facts: FactMessageOf<'Facts'>): Configuration | undefined {
     this.#answers.set(nodeId, { storageId, atMs: this.#host.nowMs(), facts });
     this.#waitingFor?.delete(nodeId);
@@ -81,12 +81,12 @@ export class MemberProbe {
       if (told.version > (this.#configuration?.version ?? 0)) this.#configuration = told;
       return told;
     } catch {
-      // The configuration is unusable. The other facts still count.
+      // Ignore a configuration that cannot be decoded. The other facts of the answer still count.
       return undefined;
     }
   }
 
-  /** A node that is down is not waited for. */
+  /** Stops waiting for the answer of a node that has gone down. */
   peerDown(nodeId: number): void {
     this.#waitingFor?.delete(nodeId);
   }
@@ -100,13 +100,16 @@ export class MemberProbe {
     return true;
   }
 
-  /** The last answer of a node, unless it has arrived before `sinceMs`. */
+  /** Returns the last answer of a node, or undefined if that answer arrived before `sinceMs`. */
   answerOf(nodeId: number, sinceMs: number): FactMessageOf<'Facts'> | undefined {
     const answer = this.#answers.get(nodeId);
     return answer !== undefined && answer.atMs >= sinceMs ? answer.facts : undefined;
   }
 
-  /** The nodes that have fortified the leader, according to its last answer. */
+  /**
+   * Returns the nodes that have fortified the leader, which means that they back its lease, according to the leader's
+   * last answer.
+   */
   fortifiersOf(leader: number): ReadonlySet<number> {
     return new Set(this.#answers.get(leader)?.facts.fortifiers);
   }
@@ -120,7 +123,7 @@ export class MemberProbe {
       const { storageId, facts } = answer;
       nodes.set(nodeId, this.#factsOf({ nodeId, storageId }, this.#isFresh(nodeId, answer), facts));
       chosenUpTo = Math.max(chosenUpTo, answer.facts.chosenUpTo);
-      // A node that was removed follows no leader, so it takes the leader that the others name.
+      // If this node knows no leader, take the one that the others name. A node that was removed follows no leader.
       if (leader === 0) ({ leader } = answer.facts);
     }
     const configuration = this.#configuration;

@@ -1,8 +1,8 @@
 /**
  * The membership of one group, as this node knows it and changes it (docs/membership.md). `SystemVSM` keeps the
  * executed membership on every node. A `MembershipChanger` carries out the change that a user asked this node for.
- * `LeaderDuties` does what a leader does on its own. Those classes decide; this file gives them facts, time and a way
- * to propose.
+ * `LeaderDuties` does what a leader does on its own. Those classes only decide. This file gives them the members'
+ * progress and the time, and proposes the changes that they ask for.
  */
 
 import { GaiosError, NO_BYTES, SYSTEM_SM_ID, type ErrorCode, type Identity } from '@gaios/sm-base';
@@ -103,8 +103,8 @@ interface Call {
 
 const rules = { applyChange, decodeChange, initialConfiguration };
 /**
- * A change that the facts do not allow is refused only after this many rounds of questions. A busy machine may miss one
- * or two rounds, but not this many.
+ * If the members' answers do not allow a change, it is refused only after this many rounds of asking. A member on a
+ * busy computer may miss one or two rounds, but not this many.
  */
 const REFUSE_AFTER_ROUNDS = 10;
 
@@ -121,9 +121,12 @@ export class GroupMembership implements Due, MemberProbeHost {
   readonly #notices: RemovalNotices;
   readonly #removal: OwnRemoval;
   readonly #intervalMs: number;
-  /** The directory, the option `followNodeId` or a peer has said that this node is to have the group. */
+  /**
+   * Whether the directory, the option `followNodeId` or a peer has said that this node should have a replica of the
+   * group.
+   */
   #isPlaced: boolean;
-  /** The last configuration that this replica has followed without executing it. */
+  /** The last configuration that `followLog` has taken from the log, without this replica having executed it. */
   #stored: Configuration | undefined;
   #leads = false;
   #call: Call | undefined;
@@ -163,7 +166,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     });
   }
 
-  /** The configuration that this replica has executed, or a later one that it has followed. */
+  /** The configuration that this replica has executed, or a later one that `followLog` has taken from the log. */
   get current(): Configuration {
     const { configuration } = this.machine;
     return this.#stored !== undefined && this.#stored.version > configuration.version
@@ -177,8 +180,9 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   /**
-   * Lets a replica that awaits a cure take part in changes. It takes each configuration from the core, as soon as the
-   * executor could have executed it (docs/internals/subsystems.md, "Curing a stalled group").
+   * Lets a replica take part in changes of members while its code stalls it (`awaitsCure`). The replica cannot execute
+   * a change, so this method takes each configuration from the core, as soon as the executor could have executed it
+   * (docs/internals/subsystems.md, "Curing a stalled group").
    */
   followLog(): void {
     const { awaitsCure, view, executor } = this.#group;
@@ -206,7 +210,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   ): Promise<ChangeReport> {
     const { groupIdx, tuning } = this.#group;
     const { signal, force = false, version, timeoutMs = tuning.timeoutMs } = options;
-    // A node that was removed may still confirm its removal.
+    // A continued change with no steps left proposes nothing. So even a node that was removed may confirm its own
+    // removal.
     const proposes = !continues || restOf(this.known, operation) !== undefined;
     const refusal = this.#refusal(proposes) ?? this.#stranger();
     if (refusal !== undefined) return Promise.reject(refusal);
@@ -252,7 +257,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     return this.#call !== undefined;
   }
 
-  /** What a change would do, according to a new round of answers from the members. */
+  /** Returns what a change would do, without making it. It first asks the members for their progress again. */
   async plan(operation: MembershipOperation): Promise<Plan> {
     const refusal = this.#refusal(false);
     if (refusal !== undefined) throw refusal;
@@ -267,7 +272,10 @@ export class GroupMembership implements Due, MemberProbeHost {
     return plan;
   }
 
-  /** A replica that is kept waiting refuses every call, but knows enough to plan a change, or to confirm that it is done. */
+  /**
+   * Returns why a change or a plan must be refused, if it must. A replica that waits to be added refuses all other
+   * calls, but knows enough to plan a change, or to confirm that a change is done.
+   */
   #refusal(proposes: boolean): GaiosError | undefined {
     return this.without === undefined || proposes || this.#ended ? this.#groupRefusal(proposes) : undefined;
   }
@@ -278,7 +286,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     return leads && awaitsCure && refusal?.code === 'GROUP_STALLED' ? undefined : refusal;
   }
 
-  /** The error for a node that has learned nothing of the group yet and is not one of its initial voters. */
+  /** Returns NOT_A_MEMBER if this node has learned nothing of the group yet, and is not one of its initial voters. */
   #stranger(): GaiosError | undefined {
     const { version, members } = this.known;
     const own = members.find(({ nodeId }) => nodeId === this.self.nodeId);
@@ -297,9 +305,9 @@ export class GroupMembership implements Due, MemberProbeHost {
   // ---------------------------------------------------------------- joining
 
   /**
-   * Whether this replica is empty, and must not fetch the log yet. The options of a new node name all initial groups, but
-   * it may be meant for only some of them, and the others need not fit on its disk (O21). A disk that has promised
-   * anything takes part already.
+   * Whether this replica is empty, and must not fetch the log until its node has been added to the group. The options
+   * of a new node name all initial groups, but the node may be meant for only some of them, and the others need not fit
+   * on its disk (O21). A disk that has made any promise already takes part, and does not wait.
    */
   get awaitsAddition(): boolean {
     if (this.#isPlaced) return false;
@@ -307,23 +315,28 @@ export class GroupMembership implements Due, MemberProbeHost {
     return gid === 0 && promised === 0;
   }
 
-  /** The configuration according to the peers, while it keeps this node waiting for its addition. */
+  /**
+   * While this replica waits to be added: the configuration that the peers have sent, which does not include this node.
+   */
   get without(): Configuration | undefined {
     return this.awaitsAddition ? this.#probe.told : undefined;
   }
 
-  /** The configuration that this node has executed or, if it is kept waiting, has been told. */
+  /** The configuration that this node has executed or, while it waits to be added, the one that the peers have sent. */
   get known(): Configuration {
     return this.without ?? this.current;
   }
 
-  /** What a replica that awaits its addition asks in place of the log. */
+  /** Asks a peer for the group's members. A replica that waits to be added sends this instead of asking for the log. */
   askForMembers(nodeId: number): void {
     const { groupIdx } = this.#group;
     this.#shared.sender.facts(nodeId, { kind: 'AskForFacts', groupIdx, gid: 0, version: 0 });
   }
 
-  /** A peer knows this node as a member, so the replica asks for the log. */
+  /**
+   * Ends the wait to be added, and makes the replica ask for the log. Called when a peer shows that this node is a
+   * member.
+   */
   #added(): void {
     if (!this.awaitsAddition) return;
     this.#isPlaced = true;
@@ -334,13 +347,13 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   receive(from: Identity, message: FactMessage): void {
     const { view, bootstrap, replica, leadership } = this.#group;
-    // A message from another incarnation of the group is ignored. Until this node knows the group's gid, the gid that
-    // it is to be bootstrapped with decides.
+    // Ignore a message from another incarnation of the group. Until this node knows the group's gid, compare with the
+    // gid with which the group is to be bootstrapped.
     const gid = view.gid || bootstrap.gid;
     if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
     this.#group.heardFrom(from.nodeId);
     if (message.kind === 'AskForFacts') {
-      // A peer that has the log asks only members.
+      // A peer that has the log, and so a gid, asks only members. So its question shows that this node has been added.
       if (message.gid !== 0) this.#added();
       leadership.memberReach.askedBy(from.nodeId);
       return this.#tell(from.nodeId, message.version);
@@ -354,17 +367,19 @@ export class GroupMembership implements Due, MemberProbeHost {
       return this.#work();
     }
     if (sent !== undefined) this.#removal.told(this.current, sent);
-    // Its disk may be bound now (`#askForBinding`). Any other answer must not begin a round, which brings more answers.
+    // Begin a new round if the peer has just caught up with the configuration, since its disk can then be bound
+    // (`#askForBinding`). Other answers must not begin a round, because each round brings more answers, without end.
     if (lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
     const { configuration: told } = this.#probe.facts();
-    // Asks the other members which instances they know to be chosen.
+    // If a peer's configuration has removed this node, campaign without standing. That only asks the other members
+    // which instances are chosen, so that this node learns of its removal from the log.
     if (told !== undefined && isRemoval(this.current, told, this.self.nodeId)) replica.campaign(false);
     this.#work();
   }
 
   /**
-   * Sends how far this node is. Includes its configuration only if the receiver, which knows `version`, has an older
-   * one.
+   * Sends this node's progress (`Facts`) to a peer. The message includes this node's configuration only if that is
+   * newer than `version`, which the receiver knows.
    */
   #tell(nodeId: number, version: number): void {
     const configuration = this.current;
@@ -377,7 +392,10 @@ export class GroupMembership implements Due, MemberProbeHost {
     });
   }
 
-  /** Called after events of the replica, which may have made this node the leader or deposed it. */
+  /**
+   * Checks whether this node has become the leader or been deposed, and starts or ends its duties. Called after events
+   * of the replica.
+   */
   turned(): void {
     const { leads } = this.#group;
     if (leads === this.#leads) return;
@@ -414,7 +432,10 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   // ---------------------------------------------------------------- facts
 
-  /** Asks the other members that are up, outside of a round, and returns them. `answerOf` has what they say. */
+  /**
+   * Asks the other live members for their positions in the log, and returns the ids of those asked. This does not begin
+   * a round of the probe. Read the answers with `answerOf`.
+   */
   askHowFar(): readonly number[] {
     const { groupIdx, view } = this.#group;
     const configuration = this.current;
@@ -440,8 +461,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   /**
-   * Whether a quorum has stored that the configuration is chosen. A voter that has only accepted
-   * it would need a quorum of the former members to find that out.
+   * Whether a quorum of the configuration's voters has stored that the configuration is chosen. A voter that has only
+   * accepted the configuration would need a quorum of the former members to find out that it is chosen.
    */
   isSettled(configuration: Configuration): boolean {
     if (configuration.outgoing !== undefined) return false;
@@ -449,7 +470,10 @@ export class GroupMembership implements Due, MemberProbeHost {
     return voters.filter((nodeId) => this.#hasStored(nodeId, configuration)).length * 2 > voters.length;
   }
 
-  /** Whether the node has executed or followed the configuration on its bound disk, according to its last answer. */
+  /**
+   * Whether the node has executed the configuration, or taken it from its log (`followLog`), on its bound disk. This
+   * goes by the node's last answer.
+   */
   #hasStored(nodeId: number, configuration: Configuration): boolean {
     const facts = this.#probe.facts().nodes.get(nodeId);
     if (facts?.storageId !== boundStorage(configuration, nodeId)) return false;
@@ -457,7 +481,10 @@ export class GroupMembership implements Due, MemberProbeHost {
     return (answer?.storedUpTo ?? facts.executedUpTo) >= configuration.version;
   }
 
-  /** No voter of a stalled group executes a change. So a member that shares the stall need only have stored it (M4, M5). */
+  /**
+   * Returns the last instance that counts as executed by a member. In a stalled group, no voter can execute a change.
+   * So for a member that shares this replica's stall, an instance counts once the member has stored it (M4, M5).
+   */
   progressOf(nodeId: number, { executedUpTo, storedUpTo = executedUpTo }: FactMessageOf<'Facts'>): number {
     const { awaitsCure, groupIdx } = this.#group;
     return awaitsCure && this.#shared.sharesStall(nodeId, groupIdx) ? storedUpTo : executedUpTo;
@@ -478,12 +505,15 @@ export class GroupMembership implements Due, MemberProbeHost {
   get own(): FactMessageOf<'Facts'> {
     const { groupIdx, view, executor, leads, awaitsCure, isUnfit } = this.#group;
     const { availableUpTo } = executor;
-    // A vote is given for what a learner has executed (M4). The autopilot would hear too late that this is worth nothing.
+    // With `discover`, a learner that is unfit or still in its startup check reports that it has executed nothing. A
+    // learner gets a vote on the strength of what it has executed (M4), and the autopilot would hear too late that its
+    // state cannot be trusted.
     const isRefusingVote =
       !view.votes && this.#shared.options.discover !== undefined && (isUnfit || this.#group.isUnderCheck);
     const executedUpTo = isRefusingVote ? 0 : executor.executedUpTo;
     const { gid, leader } = view;
-    // A disk is bound for what it has, which a crash must not undo (M9).
+    // A disk that is not bound reports only the instances that it has stored. The leader binds the disk for having
+    // them, so a crash must not lose them (M9).
     const chosenUpTo = view.bound ? view.chosenUpTo : availableUpTo;
     const fortifiers = leads ? this.#fortifiers() : [];
     return {
@@ -500,7 +530,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   /**
-   * The members that have fortified this leader. Each one is tested with a configuration in which it is the only voter.
+   * Returns the members that have fortified this leader, which means that they back its lease. The core answers that
+   * only for a quorum, so each member is tested with a configuration in which it is the only voter.
    */
   #fortifiers(): number[] {
     const configuration = this.current;
@@ -531,7 +562,10 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#work();
   }
 
-  /** The leader waits until this disk has the present configuration (M9), and would ask again only after a while. */
+  /**
+   * Sends this node's progress to the leader unasked, if this disk is not bound yet. The leader binds the disk only
+   * once it has the present configuration (M9), and would not ask again for a while.
+   */
   #askForBinding(configuration: Configuration): void {
     const { leader, bound } = this.#group.view;
     if (bound || leader === 0 || memberOf(configuration, this.self.nodeId) === undefined) return;
@@ -545,7 +579,10 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#work();
   }
 
-  /** Whether a leader has to keep asking for facts. It does not for a disk that it has refused. */
+  /**
+   * Whether a leader has to keep asking for facts: the configuration is joint, or a member runs on a disk that is not
+   * bound. A former disk that the leader has already refused does not count.
+   */
   #isBusy(): boolean {
     const { members, outgoing, formerDisks = [], version } = this.current;
     if (version === 0) return false;
@@ -570,8 +607,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   /**
-   * Does what the changer and the duties want. If that leads to more work, another pass does it, so that this method
-   * never runs within itself.
+   * Carries out what the changer and the duties ask for. If this method is called again from within, it makes another
+   * pass afterwards instead of recursing.
    */
   #work(): void {
     if (this.#working || this.#ended) {
@@ -596,7 +633,8 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#duties.tick(nowMs);
     changer?.tick(nowMs);
     if (this.#probe.finished()) this.#roundOver();
-    // A changer decides for itself when it needs new facts.
+    // Begin the leader's next round only if no change is under way. A changer decides for itself when it needs new
+    // facts.
     if (changer === undefined && this.#nextRoundMs <= nowMs && this.#isBusyLeader()) this.#ask();
     this.#doDuties();
     this.#doChange();
@@ -625,8 +663,8 @@ export class GroupMembership implements Due, MemberProbeHost {
       this.#call?.changer.deadlineMs ?? Infinity,
       this.#call === undefined && this.#isBusyLeader() ? this.#nextRoundMs : Infinity,
     );
-    // Work that is due but not done waits for something else. Without the extra millisecond, the timer would fire again
-    // and again.
+    // Set the deadline at least 1 ms ahead. Work that is overdue here waits for something else, and would otherwise
+    // make the timer fire again and again.
     deadlines.set(this, dueMs === Infinity ? Infinity : Math.max(dueMs, this.nowMs() + 1));
   }
 
@@ -696,9 +734,9 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   /**
-   * Whether the members that have fortified the leader are a quorum of the changed configuration too. If not, the
-   * change would end the leader's lease, so it waits for them unless it is forced. Only the leader can tell, so a node
-   * that does not reach the leader has nothing to wait for.
+   * Whether the members that back the leader's lease are also a quorum of the changed configuration. If they are not,
+   * the change would end the lease, so it waits for more of them unless it is forced. Only the leader knows who backs
+   * it. So this returns true on a node that cannot reach the leader.
    */
   #isCovered(change: ConfigurationChange): boolean {
     const configuration = this.current;

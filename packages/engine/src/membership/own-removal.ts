@@ -1,8 +1,10 @@
 /**
- * Whether this node knows that it was removed from a group. Its state then never changes again, so it answers no read.
+ * Tracks whether this node knows that it was removed from a group. The replica's state never changes again after that,
+ * so it answers no read.
  *
- * Its log alone is not enough. The removal may lie beyond what the members still keep, and after a while they no longer let
- * the node connect. And a log may show the removal of an earlier disk or replica of this node, which was added again.
+ * The node's own log is not enough to tell. The members may have deleted the part of the log with the removal, and
+ * after a while they refuse the node's connections. A log may also show the removal of an earlier disk or replica of
+ * this node, although the node was added again.
  */
 
 import { memberOf, membersOf, type Configuration, type ReplicaView } from '@gaios/core';
@@ -10,7 +12,7 @@ import { isRemoval } from './removal-notices.ts';
 
 export interface RemovedGroup {
   readonly view: Pick<ReplicaView, 'configuration' | 'isJoining'>;
-  /** The log has this disk among the former ones, and this node is no member. */
+  /** The log lists this disk among the former disks, and this node is not a member. */
   readonly isRemoved: boolean;
   readonly leadership: { readonly isKnown: boolean };
 }
@@ -34,9 +36,12 @@ export class OwnRemoval {
     return isRemoved || this.#isDropped || (!leadership.isKnown && this.#isRefused);
   }
 
-  /** A peer has sent its configuration. `current` is the one that this node has executed. */
+  /**
+   * Notes whether the configuration that a peer has `sent` removes this node. `current` is the one that this node has
+   * executed.
+   */
   told(current: Configuration, sent: Configuration): void {
-    // Before instance 1, the members are only what the options say.
+    // Detect no removal before instance 1, since the members are then only those of the options.
     if (current.version === 0) return;
     if (isRemoval(current, sent, this.#nodeId)) this.#droppedAt = Math.max(this.#droppedAt, sent.version);
     else if (sent.version > this.#droppedAt && memberOf(sent, this.#nodeId) !== undefined)

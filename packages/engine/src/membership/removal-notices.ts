@@ -1,8 +1,9 @@
 /**
- * Tells a node at once that it was removed from a group, with the present members (docs/membership.md). Every member
- * does so when it executes the change, and again whenever the disk that lost its binding reconnects or proposes. The leader sends
- * nothing to a removed node, which would otherwise believe that it is a member until it missed its leader. The notice
- * ends the node's reads (own-removal.ts), and makes it ask for the log, in which it executes its own removal.
+ * Tells a node at once that it was removed from a group, by sending it the present members (docs/membership.md). Every
+ * member sends this notice when it executes the change, and again whenever the removed disk reconnects or proposes. The
+ * leader replicates nothing to a removed node. So without the notice, the node would believe that it is a member until
+ * it noticed the leader's silence. The notice ends the node's reads (own-removal.ts), and makes it ask for the log, in
+ * which it executes its own removal.
  */
 
 import { membersOf, memberOf, type Configuration, type Speaker } from '@gaios/core';
@@ -12,7 +13,7 @@ type NoticesHost = Pick<MemberProbeHost, 'self' | 'speaker'>;
 
 export class RemovalNotices {
   readonly #host: NoticesHost;
-  /** Sends the node the configuration that is executed here. */
+  /** Sends a node the configuration that this node has executed. */
   readonly #tell: (nodeId: number) => void;
   #members: readonly number[] = [];
 
@@ -31,20 +32,29 @@ export class RemovalNotices {
     }
   }
 
-  /** The peer has connected, or has sent proposals. */
+  /**
+   * Sends the notice again if the peer has a former disk, and is not a member. Called when a peer connects or sends
+   * proposals.
+   */
   heard(configuration: Configuration, { nodeId, storageId }: Speaker): void {
     const wasBound = configuration.formerDisks?.includes(storageId) === true;
     if (wasBound && this.#isGone(configuration, nodeId)) this.#tell(nodeId);
   }
 
-  /** Only a member can tell whether another node was removed. */
+  /**
+   * Whether the node `nodeId` is not a member. It is false if this node is no member itself, since only a member can
+   * tell.
+   */
   #isGone(configuration: Configuration, nodeId: number): boolean {
     const { nodeId: self } = this.#host.self;
     return memberOf(configuration, self) !== undefined && memberOf(configuration, nodeId) === undefined;
   }
 }
 
-/** Whether a configuration that is newer than the executed one no longer contains this node. */
+/**
+ * Whether `told`, a peer's configuration, is newer than the executed configuration `known`, and removes the node from
+ * it.
+ */
 export const isRemoval = (known: Configuration, told: Configuration, nodeId: number): boolean =>
   told.version > known.version &&
   memberOf(known, nodeId) !== undefined &&
