@@ -1,6 +1,7 @@
 /**
- * The rounds at the markers of checkpoints. They also compare the files of the checkpoints, which costs nothing. Files may
- * differ although the states are equal, for example after a migration. Only then are large states hashed.
+ * The rounds of comparison that begin at checkpoint markers, the log entries at which all replicas make a checkpoint.
+ * These rounds also compare the hashes of the checkpoints' files, which costs nothing extra. Files may differ although
+ * the states are equal, for example after a migration. So if the files differ, and only then, large states are hashed.
  */
 
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
@@ -35,11 +36,14 @@ export interface MadeReport {
   /** Hashes of the files of each machine whose part is as of exactly this instance. */
   readonly machines: Readonly<Record<string, string>>;
   /**
-   * The same for databases and other stores, whose files may differ although their data are equal. Old entries have
-   * these in `machines`.
+   * Like `machines`, but for databases and other stores, whose files may differ although their data are equal. Old log
+   * entries have these hashes in `machines`.
    */
   readonly databases?: Readonly<Record<string, string>>;
-  /** The `static version` of each machine on bytes that has one above 1. Newer code may write other files. Absent before 0.9.0. */
+  /**
+   * The `static version` of each plain `StateMachine` whose version is above 1. Files are compared only between equal
+   * versions, since newer code may write other files. Absent before 0.9.0.
+   */
   readonly machineVersions?: Readonly<Record<string, number>>;
 }
 
@@ -52,15 +56,18 @@ interface CheckpointRound {
   /** The machines that have had an operation. */
   readonly used: readonly ComparedMachine[];
   readonly begunMs: number;
-  /** When this node last had something new to say about the round. */
+  /** When this node last added hashes to the round. */
   toldMs: number;
-  /** The hashes of the states behind files that differ. */
+  /** How far the hashing of the states has got. It is needed only if the files differ. */
   states: 'not needed' | 'asked for' | 'begun';
-  /** Set once a comparison on request waits for this node's checkpoint. */
+  /**
+   * Whether this node's checkpoint is still being made. It is set only once a comparison on request waits for that
+   * checkpoint.
+   */
   making?: 'awaited' | 'ended';
-  /** The instance of the value that has asked for them. */
+  /** The instance of the `compare` value that has asked for the hashes of the states. */
   statesAt?: number;
-  /** The round of that instance. It has the hashes of the machines that cannot be hashed in their checkpoints. */
+  /** The round at `statesAt`. It has the hashes of the machines whose state cannot be hashed from a checkpoint. */
   ofStates?: Round;
 }
 
@@ -95,7 +102,7 @@ export class CheckpointRounds {
     );
   }
 
-  /** The instance of the last marker, or 0. */
+  /** The instance of the last checkpoint marker, or 0 if there was none. */
   get lastMarker(): number {
     return this.#kept.at(-1)?.round.instanceId ?? 0;
   }
@@ -125,13 +132,13 @@ export class CheckpointRounds {
     return { instanceId, isPending: mayCome && notCompared.some(isUp), notCompared, different };
   }
 
-  /** This replica's last checkpoint was not compared, nor was its state since. */
+  /** Whether this replica's last checkpoint went uncompared, and no round has compared its state since. */
   get isNotCompared(): boolean {
     const { status } = this;
     return status?.isPending === false && status.notCompared.includes(this.#parts.self.nodeId);
   }
 
-  /** A checkpoint that the operator asks for is worth the work of hashing. */
+  /** Ends the pause after an expensive hash. A checkpoint that an operator asks for is worth the work of hashing. */
   endRest(): void {
     this.#restsUntilMs = -Infinity;
   }
@@ -150,19 +157,25 @@ export class CheckpointRounds {
     this.#kept = [...this.#kept, added].slice(-ROUNDS_KEPT);
   }
 
-  /** Call for each round. */
+  /** Links a new round to the checkpoint whose states it hashes, if there is one. Call it for each round. */
   began(round: Round): void {
     for (const found of this.#kept) if (found.statesAt === round.instanceId) found.ofStates = round;
   }
 
-  /** Call when a voter has reported hashes of this round. */
+  /**
+   * Emits the differences between checkpoints that this round reveals. Call it when a voter has reported hashes for the
+   * round.
+   */
   heardOf(round: Round): void {
     for (const found of this.#kept)
       if (found.ofStates === round) this.emitDivergences(found.round.instanceId);
     this.emitDivergences(round.instanceId);
   }
 
-  /** This process has made its checkpoint at a marker. Returns the report for the others. */
+  /**
+   * Records the checkpoint that this process has made at a marker, and returns the report to send to the other
+   * replicas.
+   */
   made(files: MadeReport): MadeReport {
     const part = (isDatabase: boolean): Record<string, string> =>
       Object.fromEntries(
@@ -185,7 +198,7 @@ export class CheckpointRounds {
     return own;
   }
 
-  /** Call for each report in the log, of this node or of another. */
+  /** Compares a report about a checkpoint. Call it for each such report in the log, of this node or of another. */
   heard(said: MadeReport): void {
     this.#weigh(said, false);
     if (said.nodeId === this.#parts.self.nodeId) return;
@@ -193,7 +206,10 @@ export class CheckpointRounds {
     this.emitDivergences(said.instanceId);
   }
 
-  /** What only one of two checkpoints reports is not compared. Databases differ only if their rows do. */
+  /**
+   * Emits `checkpointDivergence` for each peer whose checkpoint at this instance differs from this node's. A machine
+   * that only one of the two reports is not compared. Databases count as different only if their rows differ.
+   */
   emitDivergences(instanceId: number): void {
     const { group, telemetry } = this.#parts;
     const mine = this.#own.get(instanceId);
@@ -217,7 +233,8 @@ export class CheckpointRounds {
     const { nodeId, instanceId, version, framework, machines, databases } = made;
     const found = this.#at(instanceId);
     if (found === undefined) return;
-    // Where the files alone decide, the same versions of Gaios and of the machine must have written them.
+    // If a machine has no state hash, its files alone decide. Then put the versions of Gaios and of the machine into
+    // the scheme, so that only files written by the same code are compared.
     const release = typeof version === 'string' ? version : 'earlier';
     const rows = Object.entries({ ...machines, ...databases, 0: framework }).map(([smId, hash]): HashRow => {
       const isHint = this.#machines.get(Number(smId))?.hashesState === true;
@@ -246,7 +263,10 @@ export class CheckpointRounds {
     await waitUntil(this.#parts.clock, isDone, PATIENCE_MAX_MS);
   }
 
-  /** Whether this node has made its checkpoint at that marker, and the machine's files cannot be compared, or have no majority. */
+  /**
+   * Whether this node's checkpoint at `instanceId` cannot decide about the machine, because its files cannot be
+   * compared or have no majority. False if this node has not made that checkpoint.
+   */
   provesNothing(instanceId: number, smId: number): boolean {
     const round = this.#at(instanceId)?.round;
     if (round === undefined || !this.#own.has(instanceId)) return false;
@@ -258,7 +278,10 @@ export class CheckpointRounds {
     return this.#after(instanceId).length > 0;
   }
 
-  /** What the checkpoints after this instance say about a machine's replicas. Undefined while more may be heard. */
+  /**
+   * Returns which replicas of a machine agree, according to the checkpoints after this instance. Returns undefined
+   * while more reports may come.
+   */
   agreementAfter(instanceId: number, smId: number): Agreement | undefined {
     const later = this.#after(instanceId);
     const verdicts = later
@@ -268,7 +291,8 @@ export class CheckpointRounds {
       ({ aspect, kind, majority }) => majority.length > 0 || (aspect === STATE && kind === 'split'),
     );
     if (decided !== undefined) return { confirmed: decided.majority.map(({ nodeId }) => nodeId) };
-    // A later checkpoint takes the place of one that is still being made.
+    // Use the first checkpoint that this node has made, or else the newest marker. A later checkpoint replaces one that
+    // is still being made.
     const found = later.find(({ round }) => this.#own.has(round.instanceId)) ?? later.at(-1);
     if (found === undefined) return undefined;
     if (!this.#own.has(found.round.instanceId)) return this.#hasFailed(found) ? {} : undefined;
@@ -278,7 +302,10 @@ export class CheckpointRounds {
     return isHopeless || !this.#mayCome(found.begunMs, found.toldMs) ? {} : undefined;
   }
 
-  /** Whether this node has ended its checkpoint without a report. The first call only begins to wait for that end. */
+  /**
+   * Whether this node's checkpoint for the round has ended without a report. The first call only starts to wait for
+   * that end, and returns false.
+   */
   #hasFailed(found: CheckpointRound): boolean {
     if (found.making === undefined) {
       found.making = 'awaited';
@@ -291,7 +318,7 @@ export class CheckpointRounds {
     return this.#kept.filter(({ round }) => round.instanceId > instanceId && !round.isOver);
   }
 
-  /** Whether another voter has made the same files of this machine at that marker. */
+  /** Whether another voter has made the same files for this machine, in its checkpoint at `instanceId`. */
   hasEqualFiles(instanceId: number, smId: number): boolean {
     const round = this.#at(instanceId)?.round;
     const { nodeId: self } = this.#parts.self;
@@ -299,8 +326,9 @@ export class CheckpointRounds {
   }
 
   /**
-   * Whether no other voter has made the same files yet, and one is still expected to report its `files`, or the hashes
-   * of the `state` in them. Asking for the latter has all voters take those hashes.
+   * Whether it is worth waiting for reports about the checkpoint at `instanceId`. It is while no other voter has made
+   * the same files, and some voter is still expected to report `what`: the hashes of its `files`, or of the `state` in
+   * them. A call with `state` also asks all voters to take those hashes.
    */
   awaits(what: 'files' | 'state', instanceId: number, smId: number): boolean {
     const found = this.#at(instanceId);
@@ -309,7 +337,8 @@ export class CheckpointRounds {
     const { self, speaker } = this.#parts;
     if (what === 'state') this.#askForStates(found);
     const aspect = (what === 'state' && this.#machines.get(smId)?.aspectsInCheckpoint.at(-1)) || FILES;
-    // A voter that executes reports its outcomes at once. One that has stopped, or lags, reports nothing.
+    // Expect a voter only if it has reported in this round, or if the round has just begun. A voter that executes
+    // reports its outcomes at once, while one that has stopped or lags reports nothing.
     const isExpected = (nodeId: number): boolean =>
       nodeId !== self.nodeId &&
       speaker(nodeId) !== undefined &&
@@ -318,14 +347,18 @@ export class CheckpointRounds {
     return this.#mayCome(begunMs, toldMs) && round.voters.some(isExpected);
   }
 
-  /** The others get as long again as this node has needed. */
+  /**
+   * Whether reports may still arrive. After this node's last hash, the others get as long again as this node needed,
+   * and at least `PATIENCE_MS`.
+   */
   #mayCome(begunMs: number, toldMs: number): boolean {
     return this.#hashing > 0 || this.#nowMs < toldMs + Math.max(PATIENCE_MS, toldMs - begunMs);
   }
 
   /**
-   * The value that asks for the hashes is being executed. Returns those of the states that are not hashed in their
-   * checkpoints; execution waits for them. Those that are hashed in the background go to `pending` instead.
+   * Hashes the states of the machines whose files differ, when the value that asks for that is executed. A state that
+   * can be hashed from its checkpoint is reported separately. The hashes of the other states are returned, and
+   * execution waits for them, unless they are taken in the background. Those go to `pending` instead.
    */
   async hashStates(
     { checkpoint, smIds }: NonNullable<Compare['differing']>,

@@ -1,36 +1,47 @@
 /**
- * The values that the comparison writes to the log, for the audit machine. Earlier releases pass over
- * them, and they change no replicated state.
+ * The values that the comparison proposes to the log, where the audit machine executes them. They change no replicated
+ * state, and earlier releases ignore them.
  */
 
 import { isCount } from './encoding.ts';
 import { isFork, type Fork } from './fork.ts';
 
-/** A hash is compared only with hashes of the same scheme. */
+/**
+ * One hash in a report. `aspect` says what was hashed, and `scheme` how. Only hashes with the same scheme are compared.
+ */
 export type HashRow = readonly [smId: number, aspect: string, scheme: string, hash: string];
 
-/** Begins a round at the end of its instance. */
+/** The value that begins a round of the comparison, at the end of the instance in which it is chosen. */
 export interface Compare {
   readonly kind: 'compare';
-  /** The files of these machines differ between the checkpoints of this instance. Their states are to be hashed. */
+  /**
+   * Asks for the state hashes of the machines `smIds`, whose files differ between the replicas' checkpoints at the
+   * instance `checkpoint`.
+   */
   readonly differing?: { readonly checkpoint: number; readonly smIds: readonly number[] };
-  /** The states of these machines on bytes are to be hashed. */
+  /** Asks for the state hashes of these plain `StateMachine`s. */
   readonly states?: readonly number[];
-  /** Only this node hashes these machines on bytes, to learn how long that takes. */
-  // The log has this name for the request of a startup check.
+  /** Asks only the node `nodeId` to hash these plain `StateMachine`s, so that it learns how long that takes. */
+  // The field is named `trial` in stored logs. The startup check makes this request.
   readonly trial?: { readonly nodeId: number; readonly smIds: readonly number[] };
-  /** A replica that has started waits for these hashes, so no replica rests from its last ones. Absent before 0.11.0. */
+  /**
+   * Makes the replicas hash even if they would pause after their last hashes, because a replica that has just started
+   * waits for the result. Absent before 0.11.0.
+   */
   readonly isUrgent?: boolean;
-  /** A node has started with the comparison turned off. No replay of a machine on bytes is held to earlier rounds. Absent before 0.13.0. */
+  /**
+   * Records that a node has started with the comparison turned off. No replay of a plain `StateMachine` is checked
+   * against earlier rounds. Absent before 0.13.0.
+   */
   readonly isOff?: boolean;
 }
 
-/** What a replica has found in a round. A later value may add to it. */
+/** A replica's report of its hashes in a round. A later report may add further hashes to the same round. */
 export interface Hashes {
   readonly kind: 'hashes';
   readonly nodeId: number;
   readonly storageId: string;
-  /** Which start of that node has made the report. Absent before 0.13.0. */
+  /** The boot number of the process that has made the report. Absent before 0.13.0. */
   readonly boot?: number | undefined;
   readonly instanceId: number;
   /** The checksum of the log up to the round. After a repair, the same instance may have another history. */
@@ -42,7 +53,10 @@ export interface Hashes {
   readonly hashCode?: Readonly<Record<string, string>> | undefined;
   /** The version of SQLite, if a machine uses it. Like `code`, it only explains a difference. */
   readonly sqlite?: string | undefined;
-  /** Absent before 0.8.0, when the codec could write a text wrongly. */
+  /**
+   * Says that the reporting node encodes all strings correctly. Absent before 0.8.0, when the codec could write a
+   * string wrongly.
+   */
   readonly hasWholeTexts?: true | undefined;
 }
 

@@ -24,7 +24,10 @@ const operation: Operation = {
   toConfirm: true,
 };
 
-/** Node 1 has executed an operation with `confirm`. `digest`: the digest of its result, as others report it. */
+/**
+ * Sets up node 1 after it has executed an operation with `confirm`. The returned `digest` is what other nodes report if
+ * they have the same result.
+ */
 const executedAmong = (machine: { readonly configuration: Configuration }, chosenUpTo = 7) => {
   let asked: Confirmation | undefined;
   const clock = new VirtualClock();
@@ -44,7 +47,7 @@ const executedAmong = (machine: { readonly configuration: Configuration }, chose
     1,
     clock.view(),
   );
-  // An operation of another node, to get the digest of the result.
+  // Execute an operation of another node first, only to learn the digest of the result.
   confirmations.executed({ ...operation, ownSeq: 0, nowMs: clock.view().wallMs() }, RESULT);
   const digest = confirmations.take()?.results[0]?.[2] ?? '';
   const requests = [{ smId: 1, payload: RESULT }];

@@ -20,9 +20,12 @@ import type { GotResult, GotResults } from './values.ts';
  * proposers no longer wait.
  */
 const WAITED_FOR_MS = 10 * 60_000;
-/** The clock may be wrong. So the results of this many instances at the end of the log are reported in any case. */
+/**
+ * The results of this many instances at the end of the log are reported however old they seem, since the clock may be
+ * wrong.
+ */
 const WAITED_FOR_COUNT = 1_000;
-/** Enough to tell apart results that differ by accident. */
+/** The length of a result's digest. It is enough to tell apart results that differ by accident. */
 const DIGEST_BYTES = 12;
 
 const NOT_COMPARABLE = `the operation was executed, but its result cannot be compared: it must be plain data of at most ${COMPARED_BYTES_MAX >> 20} MiB and ${COMPARED_DEPTH_MAX} levels`;
@@ -38,7 +41,7 @@ interface Open {
 /** The part of a group that confirmations use. */
 export interface ConfirmingGroup {
   readonly groupIdx: number;
-  /** Its configuration is that of the operation that is being executed. */
+  /** `machine.configuration` is the configuration as of the operation that is being executed. */
   readonly membership: { readonly machine: { readonly configuration: Configuration } };
   readonly proposals: Pick<Proposals, 'start' | 'propose' | 'confirmationOf'>;
   readonly view: { readonly chosenUpTo: number };
@@ -49,7 +52,10 @@ export class Confirmations {
   readonly #nodeId: number;
   readonly #clock: Clock;
   readonly #underWay = new Set<Confirmation>();
-  /** Operations that this node has executed and that wait for the others, by place. */
+  /**
+   * The operations that this node has executed, and that wait for the other voters' results. The key is
+   * `instanceId/batchIndex`.
+   */
   readonly #open = new Map<string, Open>();
   #unsaid: readonly GotResult[] = NONE;
 
@@ -65,9 +71,12 @@ export class Confirmations {
   }
 
   /**
-   * Resolves and rejects as `Proposals.start`. After the execution, it rejects with NOT_CONFIRMED, or with the reason
-   * why the wait has ended, and the outcome `executed`. `isNeeded` is for a confirmation that the caller has not asked for.
-   * It is called after the execution.
+   * Proposes a call, and waits until a majority has confirmed its results. Up to the execution, it resolves and rejects
+   * as `Proposals.start` does. After that, it rejects with NOT_CONFIRMED, or with the reason why the wait has ended,
+   * and the outcome is `executed`.
+   *
+   * `isNeeded` is given for a confirmation that the caller has not asked for. It is called after the execution, and the
+   * wait is skipped if it returns false.
    */
   async run(call: ProposeCall, isNeeded?: () => boolean): Promise<unknown> {
     const { timeoutMs = 0, signal } = call.options;
@@ -77,7 +86,8 @@ export class Confirmations {
     try {
       const results = await this.#group.proposals.start({ ...call, confirmation });
       if (isNeeded?.() === false) return results;
-      // Some operations were not executed here. Their results come from a checkpoint.
+      // Settle the operations that this node has not executed, because a checkpoint has supplied their results. They
+      // cannot be compared, so they fail the call unless the confirmation is lenient.
       for (let count = confirmation.places.length; count < call.requests.length; count++)
         if (confirmation.isLenient) confirmation.confirmed();
         else confirmation.fail(this.#passedOver());
@@ -91,7 +101,11 @@ export class Confirmations {
     }
   }
 
-  /** An operation with `confirm` was executed. `result`: as bytes (execution/result-bytes.ts), if it has any. */
+  /**
+   * Handles an executed operation with `confirm`. For this node's own proposal, it begins the wait for the other
+   * voters. For another node's, it queues a report. `result` is the encoded result (execution/result-bytes.ts), if it
+   * could be encoded.
+   */
   executed(operation: Operation, result: Uint8Array | undefined | typeof EXECUTED_BEFORE): void {
     const { instanceId, batchIndex, ownSeq } = operation;
     const digest = result === EXECUTED_BEFORE || result === undefined ? '' : digestOf(result);
@@ -121,13 +135,17 @@ export class Confirmations {
     for (const [instanceId, batchIndex, digest] of results) {
       const place = `${instanceId}/${batchIndex}`;
       const others = this.#open.get(place)?.others;
-      // A restarted node reports its results again, and may not know them any more.
+      // Do not let an empty digest replace a known one. A restarted node reports its results again, and may not know
+      // them any more.
       if (digest !== '' || others?.has(nodeId) !== true) others?.set(nodeId, digest);
       this.#judge(place);
     }
   }
 
-  /** A checkpoint was installed, and the results that others have reported meanwhile are not known. */
+  /**
+   * Fails the waiting calls after a checkpoint was installed. The checkpoint may have skipped the reports that they
+   * wait for.
+   */
   restored(): void {
     for (const { confirmation } of this.#open.values()) confirmation.fail(this.#passedOver());
   }
@@ -138,7 +156,10 @@ export class Confirmations {
     for (const confirmation of this.#underWay) confirmation.fail(error);
   }
 
-  /** The only voter is a majority by itself, and has nothing to compare. */
+  /**
+   * Fails a call whose result cannot be compared. If this node is the only voter, the call succeeds, since the node is
+   * a majority by itself.
+   */
   #notComparable(confirmation: Confirmation, place: string): void {
     const facts = { groupIdx: this.#group.groupIdx, place };
     if (this.#voters.every((nodeId) => nodeId === this.#nodeId)) confirmation.confirmed();

@@ -1,4 +1,4 @@
-/** Why this replica differs from a majority, and which code has written the majority's state. */
+/** Determines why this replica differs from a majority, and which code has written the majority's state. */
 
 import type { ComparedMachine } from './compared-machine.ts';
 import type { Fork } from './fork.ts';
@@ -12,7 +12,7 @@ export interface OwnFork extends Fork {
   readonly code?: string | undefined;
 }
 
-/** Rows of one machine that differ in a round. */
+/** A difference that a round has found in one machine. */
 export interface Finding {
   readonly smId: number;
   /** The machine that differs. It is undefined for the framework's state. */
@@ -25,7 +25,10 @@ export interface Finding {
   readonly sqliteVersions?: readonly string[];
 }
 
-/** Whether the machine runs under a release. That is also true if this replica alone has missed the first switch. */
+/**
+ * Whether the machine's code comes from a release. That is also true if only this replica has missed the switch to the
+ * first release.
+ */
 const isReleased = ({ smId, machine, verdicts }: Finding): boolean =>
   machine?.code === RELEASED ||
   verdicts.some(({ majority }) => majority.some(({ code }) => code[smId] === RELEASED));
@@ -38,7 +41,7 @@ interface OwnHistory {
   readonly hasJustReloaded: boolean;
   /** Whether the disk still has a state that was set aside when this replica was outvoted. */
   readonly hasSetAside: () => boolean;
-  /** See `Forks`. */
+  /** See `Forks.mayHaveShortWrites`. */
   readonly mayHaveShortWrites: boolean;
 }
 
@@ -47,19 +50,23 @@ export const causeOf = (finding: Finding, own: OwnHistory): Fork['cause'] => {
   if (machine?.stops !== true && machine?.replica === undefined) return 'minority';
   const majority = verdicts.flatMap((verdict) => verdict.majority);
   if (machine.replica === undefined) {
-    // A node of 0.11.0 does not name the source of a machine on bytes.
+    // The cause is `code` only if every report of the majority names another source. A node of 0.11.0 reports no source
+    // for a plain `StateMachine`, which counts as the same source.
     if (majority.every(({ code }) => (code[smId] ?? machine.code) !== machine.code)) return 'code';
     return own.hasJustReloaded || own.hasSetAside() ? 'repeated' : 'minority';
   }
   const hadOther = majority.some(({ storageId }) => storageId === own.storageId);
-  // The replay may differ only because an earlier Gaios wrote its checkpoint wrongly. A reload repairs that.
+  // Do not blame the replay if Gaios 0.7.0 or earlier may have written its checkpoint wrongly. A reload repairs that.
   const blamesCheckpoint = own.mayHaveShortWrites && machine.replica.isProneToShortWrites === true;
   if (hadOther || (own.isReplayed && machine.replays && !blamesCheckpoint)) return 'replay';
   if (!isReleased(finding) && majority.every(({ code }) => code[smId] !== machine.code)) return 'code';
   return own.hasJustReloaded ? 'repeated' : 'minority';
 };
 
-/** `known`: this replica's fork of the same machine, if it had one before. */
+/**
+ * Returns what speaks against a changed class on this node as the cause (`Fork.source`). `known` is this replica's
+ * earlier fork of the same machine, if any.
+ */
 export const sourceOf = (
   finding: Finding,
   cause: Fork['cause'],
@@ -73,7 +80,8 @@ export const sourceOf = (
   const own = majority.filter(({ storageId }) => storageId === ownStorageId);
   if ((own.length > 0 ? own : majority).some(({ code }) => code[smId] === machine?.code)) return 'same';
   if (own.length > 0) return undefined;
-  // After a restart, the log may no longer have the rounds from before the code changed.
+  // Keep an earlier finding of `earlier`. After a restart, the log may not have the rounds from before the code changed
+  // any more.
   const wasKnown = known?.source === 'earlier' && known.code === machine?.code;
   return wasKnown || machine?.hadMajority === true ? 'earlier' : undefined;
 };

@@ -1,4 +1,7 @@
-/** A difference of one replica in one machine, as its node records it and tells the others. */
+/**
+ * A fork: the finding that one replica differs in one machine. Its node stores the finding, and announces it to the
+ * others.
+ */
 
 import { AUDIT_SM_ID, printable } from '@gaios/sm-base';
 import type { ForkStatus } from '../api/fork-types.ts';
@@ -7,20 +10,26 @@ import { HISTORY, RESULTS } from './bytes/aspects.ts';
 export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' | 'reaction'> {
   /** The name of the machine's class. */
   readonly name: string;
-  /** For each aspect that differs, such as `replies` or `state`: the last round in which it did. */
+  /**
+   * For each aspect that differs, such as `replies` or `state`: the instance of the last round in which it differed.
+   */
   readonly aspects: Readonly<Record<string, number>>;
   /**
-   * What speaks against a change of the class on this node. `same`: the majority had its outcomes with the same source.
-   * `earlier`: a majority had this node's source before. `release`: the code came from the log.
+   * Evidence that the fork does not come from a change of the class on this node. `same`: the majority got its outcomes
+   * with the same source. `earlier`: a majority has had this node's source before. `release`: the code came from the
+   * log.
    */
   readonly source?: 'same' | 'earlier' | 'release' | undefined;
-  /** The built-ins that were changed in the replica's process. */
+  /** The built-ins of JavaScript that code in the replica's process has changed. */
   readonly builtIns?: string;
   /** The versions of SQLite that the compared replicas had, if there were several. */
   readonly sqliteVersions?: string;
-  /** Whether the replica wants to reload, but no node has offered its state. */
+  /** Whether the replica wants to reload, but no other node has offered it a state. */
   readonly isUnanswered?: boolean;
-  /** Whether the startup check of a machine on bytes has detected the fork, in this process or an earlier one. Absent before 0.11.0. */
+  /**
+   * Whether the startup check of a plain `StateMachine` has detected the fork, in this process or an earlier one.
+   * Absent before 0.11.0.
+   */
   readonly hasFailedTrial?: boolean;
 }
 
@@ -45,20 +54,23 @@ const isOfResults = ({ aspects }: Fork): boolean => Object.keys(aspects).join() 
 
 const isOfHistory = ({ aspects }: Fork): boolean => HISTORY in aspects;
 
-/** Whether a restart must remember the fork. No round could clear the other ones, and they show again if they are still there. */
+/**
+ * Whether the fork must be stored across restarts. A fork of results alone, or of a replay's history, is not stored: no
+ * round could clear it, and it is found again if it still exists.
+ */
 export const isLasting = (fork: Fork): boolean => !isOfResults(fork) && !isOfHistory(fork);
 
 /** Says what differs, for example "the replies and state of Wallet (machine 1)". */
 export const subjectOf = ({ smId, name, aspects }: Pick<Fork, 'smId' | 'name' | 'aspects'>): string => {
   if (smId === 0) return "the framework's state";
-  // A peer with 0.11.0 may have audits.
+  // A fork of the audit machine comes from a peer that runs 0.11.0, and still has audits.
   if (smId === AUDIT_SM_ID) return 'the audited results or state';
   const all = Object.keys(aspects);
   const listed = all.length === 1 ? all[0] : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
   return printable(`the ${listed} of ${name === '' ? `machine ${smId}` : `${name} (machine ${smId})`}`);
 };
 
-/** `className` names a machine on bytes, whose forks have no name. */
+/** Builds the public status of a fork. `className` is used for a plain `StateMachine`, whose forks carry no name. */
 export const statusOf = (fork: Fork, nodeId: number, groupIdx: number, className = ''): ForkStatus => {
   const { smId, instanceId, cause } = fork;
   const reaction = fork.isUnanswered === true ? 'waits' : fork.reaction;
@@ -103,12 +115,12 @@ const FINDINGS: { readonly [K in Fork['cause']]: (nodeId: number, found: string)
     `node ${nodeId} differs from other nodes in ${found}, and no state has a majority`,
 };
 
-/** All that can differ between two runs of the same class. */
+/** The advice that lists everything that can differ between two runs of the same class. */
 const LIKELY_CAUSES =
   'Likely causes: a changed helper function, constant or library; another version of Node.js or SQLite; ' +
   'or the clock or chance in the initial state or in a handler (docs/forks.md)';
 
-/** All that can differ between two runs of the same release. */
+/** The advice that lists everything that can differ between two runs of the same release. */
 const CAUSES_UNDER_RELEASE =
   'Likely causes: another version of Node.js or SQLite; a handler that reads the outside world, ' +
   'or keeps data outside its state; or faulty hardware (docs/forks.md)';
@@ -119,7 +131,7 @@ const adviceOf = (fork: Fork, nodeId: number, groupIdx: number): string => {
   const { cause, reaction, source, name } = fork;
   const resolve = (keep = 'NODE'): string => `\`gaios fork resolve --group ${groupIdx} --keep ${keep}\``;
   const isReleased = source === 'release';
-  // Only the classes of users have a name.
+  // List the likely causes only for a fork with a name, which only users' typed machines have.
   const causes = name === '' ? '' : `${isReleased ? CAUSES_UNDER_RELEASE : LIKELY_CAUSES}. `;
   if (isOfHistory(fork))
     return (

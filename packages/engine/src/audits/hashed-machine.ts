@@ -10,9 +10,12 @@ import { ResultHash } from './bytes/result-hash.ts';
 import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
 import type { TypedMachine, TypedMachines } from './types.ts';
 
-/** Raise this when equal outcomes or states get other hashes than in the last release. */
+/** The version of the hashing. Raise it when equal outcomes or states get other hashes than in the last release. */
 const SCHEME = 1;
-/** Stands for the code of a machine under a release. That comes from the log, so it is the same on all replicas. */
+/**
+ * Takes the place of the source hash for a machine under a release. Its code comes from the log, so it is the same on
+ * all replicas.
+ */
 export const RELEASED = 'released';
 
 export interface HashingParts {
@@ -21,19 +24,19 @@ export interface HashingParts {
   readonly onFailure: (error: unknown) => void;
 }
 
-/** A machine that cannot be read is left out, so nothing throws. */
+/** Hashes one machine. Hashing never throws: a machine that cannot be read is left out of the round. */
 export class HashedMachine {
   readonly smId: number;
-  /** The machine's replica. It is undefined for a machine on bytes. */
+  /** The replica of a typed machine. It is undefined for a plain `StateMachine`. */
   readonly replica: TypedMachine | undefined;
-  /** Only a machine on bytes has this. The caller adds each of its results. */
+  /** The running hash of the results, which only a plain `StateMachine` has. The caller adds each result to it. */
   readonly results: ResultHash | undefined;
   /** Whether the machine's state was too large for a round. It is tried again at the next checkpoint. */
   isLarge = false;
   protected readonly machine: StateMachine;
   protected readonly groupIdx: number;
   protected readonly hashing: HashingParts;
-  /** The hash of its state in the last round that took one. */
+  /** The hash of the machine's state in the last round that hashed it. */
   protected lastState: string | undefined;
   #code: string | undefined;
 
@@ -50,7 +53,7 @@ export class HashedMachine {
     return this.replica?.name ?? '';
   }
 
-  /** A hash of the source of its class, or `RELEASED`. */
+  /** A hash of the source of the machine's class, or `RELEASED`. */
   get code(): string {
     if ((this.release ?? 0) > 0) return RELEASED;
     const { machine, hashing } = this;
@@ -60,13 +63,17 @@ export class HashedMachine {
   }
 
   get scheme(): string {
-    // Newer code of a machine on bytes may keep more in its state, or hash it differently. Version 1 counts as none.
+    // Put the machine's version into the scheme, since newer code may keep more in its state, or hash it differently.
+    // For a plain `StateMachine`, version 1 is written as 0, which means no version.
     const version = this.safely(() => this.replica?.version(this.groupIdx) ?? versionOf(this.machine) - 1);
     const texts = this.replica?.isProneToShortWrites === true ? WHOLE_TEXTS : '';
     return `${texts}${SCHEME}/${version}.${this.#schema}`;
   }
 
-  /** Gaios 0.11.0 has hashed the database of a machine on bytes in other ways, and its scheme has no `rows`. */
+  /**
+   * The part of the scheme that names the version of the database schema. For a plain `StateMachine`, it begins with
+   * `rows`. That keeps its hashes apart from those of Gaios 0.11.0, which hashed such a database in other ways.
+   */
   get #schema(): string | number {
     const schemaVersion = this.contents?.schemaVersion;
     if (this.replica !== undefined) return schemaVersion ?? 0;
@@ -75,8 +82,8 @@ export class HashedMachine {
   }
 
   /**
-   * The hashes of the machine's outcomes since the last call. The log is the same everywhere, so equally many entries
-   * up to here are the same entries.
+   * Returns the hashes of the machine's outcomes since the last call. The scheme includes the number of entries. All
+   * replicas have the same log, so equally many entries up to this point are the same entries.
    */
   takeOutcomes(): HashRow[] {
     if (this.replica === undefined) return this.#takeResults();
@@ -85,7 +92,10 @@ export class HashedMachine {
     return Object.entries(hashes).map(([aspect, hash]) => [this.smId, aspect, scheme, hash]);
   }
 
-  /** Other code may return other results. So may a thread, which turns an instance of a class into a plain object. */
+  /**
+   * Returns the hashes of the results since the last call. Their scheme names the code, since other code may return
+   * other results. It also says whether the machine runs on a thread, which turns class instances into plain objects.
+   */
   #takeResults(): HashRow[] {
     const { count, hash, form, numbers, byProposer, hadContext } = this.results!.take();
     if (count === 0) return [];
@@ -102,12 +112,17 @@ export class HashedMachine {
     return rows;
   }
 
-  /** Whether there is a hash of its state that can tell a fork from files that only differ in their bytes. */
+  /**
+   * Whether the machine's state can be hashed. Such a hash can tell a fork from files that merely have different bytes.
+   */
   get hashesState(): boolean {
     return this.machine.stateHash !== undefined || this.contents !== undefined;
   }
 
-  /** A switch that is void on only some replicas gives them different schemes, so that no other row would tell. */
+  /**
+   * Returns a row with the number of the release in force. If a switch of release has no effect on some replicas, they
+   * get different schemes, so no other row would show the difference.
+   */
   releaseRows(): HashRow[] {
     const release = this.release;
     return release === undefined ? [] : [[this.smId, RELEASE, `${SCHEME}`, `${release}`]];
@@ -147,7 +162,10 @@ export class HashedMachine {
   }
 }
 
-/** A row of results, or of their form or numbers, in a scheme that leaves out the code which has returned them. */
+/**
+ * Returns a row of results, or of their form or numbers, with the code removed from its scheme. The row can then be
+ * compared with the results of other code.
+ */
 export const ofAnyCode = ([smId, aspect, scheme, hash]: HashRow): HashRow => {
   const [revision, version, , count] = scheme.split('/');
   return [smId, aspect, `${revision}/${version}/${count}`, hash];

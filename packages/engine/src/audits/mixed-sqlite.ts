@@ -1,7 +1,8 @@
 /**
- * Two versions of SQLite may give different results for the same SQL. While the voters of a group have different versions, a
- * call to a machine on SQLite is confirmed by a majority, as with `confirm`. So the replica that a comparison stops has
- * acknowledged nothing that the others lack, and SQL on which the versions agree needs no pause (verify/README.md, CV6).
+ * Confirms calls to machines on SQLite by a majority, as `confirm` does, while the voters of a group have different
+ * versions of SQLite. Two versions may give different results for the same SQL. With the confirmation, a replica that a
+ * comparison later stops has acknowledged nothing that the others lack, and SQL on which the versions agree needs no
+ * pause (verify/README.md, CV6).
  */
 
 import { GaiosError, unwrapRequest, wrapValue, type SMFac } from '@gaios/sm-base';
@@ -23,13 +24,19 @@ interface Peers {
   hasSameSqlite(nodeId: number): boolean | undefined;
 }
 
-/** The bits above these say which headers a value has (sm-base/src/request.ts). */
+/**
+ * The modulus that extracts the machine's id from a request's `smId`. The higher bits say which headers the value has
+ * (sm-base/src/request.ts).
+ */
 const SM_IDS = 2 ** 28;
 
 const DIFFERS =
   'the command was executed, but no majority has confirmed its result, while the nodes have different versions of SQLite. Give all nodes the same better-sqlite3, and read the state to learn the outcome';
 
-/** Also true after a start, until a majority has been heard. Before cluster version 2, that majority may never name a version. */
+/**
+ * Whether the voters may have different versions of SQLite. After a start, it is true until a majority is known to have
+ * this node's version. That rule applies only from cluster version 2, since older nodes may never name their version.
+ */
 const mayDiffer = (group: Group, peers: Peers): boolean => {
   const voters = votersOf(group.view.configuration);
   let same = 0;
@@ -54,8 +61,8 @@ export const confirmedIfMixed = (
 };
 
 const confirmed = (group: Group, peers: Peers, call: ProposeCall): Promise<unknown> => {
-  // A node that has just started has usually heard its peers by the time of the execution. A result that differs at its
-  // proposer then fails only if the versions do differ.
+  // Check the versions again after the execution. A node that has just started has usually heard from its peers by
+  // then. So a result that differs at its proposer fails the call only if the versions really differ.
   const isNeeded = (): boolean => mayDiffer(group, peers);
   const requests = call.requests.map((request) => wrapValue({ ...unwrapRequest(request), toConfirm: true }));
   const options = { ...call.options, timeoutMs: call.options.timeoutMs ?? group.tuning.timeoutMs };

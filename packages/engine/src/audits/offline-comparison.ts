@@ -1,6 +1,7 @@
 /**
- * Checks a replay without a node against the hashes that the replicas have written to the log (packages/engine/README.md,
- * "Comparing replicas"). It takes the same rounds as they did, and meets their reports a little later.
+ * Checks a replay that runs without a node, as in a restore, against the hashes that the replicas have written to the
+ * log (packages/engine/README.md, "Comparing replicas"). The replay hashes its machines in the same rounds as the
+ * replicas did, and finds their reports a little later in the log.
  */
 
 import { votersOf, type Configuration } from '@gaios/core';
@@ -18,7 +19,7 @@ import { decodeAudit, hasKeptState } from './values.ts';
 
 export interface OfflineComparisonParts {
   readonly groupIdx: number;
-  /** The replay's state, as of the last instance that it has opened. */
+  /** The replay's state, as of the last instance that the replay has begun to execute. */
   readonly state: {
     readonly nowMs: number;
     readonly checksum: number;
@@ -28,7 +29,7 @@ export interface OfflineComparisonParts {
   /** The instance of the checkpoint from which the replay begins, or 0. */
   readonly startsAfter: number;
   readonly typedMachines: TypedMachines;
-  /** The machines that have a state at this instance, and are not ahead of it. */
+  /** Returns the machines that have a state at this instance, and are not ahead of it. */
   readonly used: (instanceId: number) => readonly StateMachine[];
   /** Called with REPLICA_DIFFERS if the replay does not have the cluster's state. Only the first difference is told. */
   readonly onDifference: (error: GaiosError) => void;
@@ -41,7 +42,7 @@ const isMarker = (payload: Uint8Array): boolean =>
 interface TimedRound {
   readonly round: Round;
   readonly nowMs: number;
-  /** The hashes of whole states. One counts only if a voter has taken it in the same way. */
+  /** The replay's hashes of whole states. Each counts only if a voter has reported a hash with the same scheme. */
   readonly wholeStates: readonly HashRow[];
 }
 
@@ -51,7 +52,7 @@ interface Difference {
   readonly restorableMs: number;
 }
 
-/** A value that asks for the hashes of these machines, at its place in the batch. */
+/** The request of a `compare` value for the state hashes of these machines, and the value's position in its batch. */
 interface AskedStates {
   readonly batchIndex: number;
   readonly smIds: readonly number[];
@@ -68,19 +69,28 @@ const askedStates = (value: Uint8Array): AskedStates | undefined => {
 export class OfflineComparison {
   readonly #parts: OfflineComparisonParts;
   readonly #machines = new Map<number, HashedMachine>();
-  /** The machines of which it has said that they differ from an earlier version. */
+  /** The ids of the machines for which a warning has been given that they differ from an earlier version of Gaios. */
   readonly #excused = new Set<number>();
-  /** The machines on bytes whose results have differed, while no later state has shown whether that matters. */
+  /**
+   * The plain `StateMachine`s whose results have differed, and for which no later state has shown yet whether that
+   * matters.
+   */
   readonly #suspects = new Map<number, Difference>();
-  /** Those whose state was right all the same. Their results say nothing. */
+  /**
+   * The machines whose results have differed although their state then proved right. Their results are ignored from
+   * then on.
+   */
   readonly #cleared = new Set<number>();
-  /** For each machine on bytes: the agreed time of the last round in which it had the cluster's state. */
+  /** For each plain `StateMachine`: the agreed time of the last round in which it had the cluster's state. */
   readonly #agreedMs = new Map<number, number>();
   readonly #startMs: number;
   #rounds: readonly TimedRound[] = [];
   #asked: AskedStates | undefined;
   #wholeStates: HashRow[] = [];
-  /** The agreed time of the last round that nothing has contradicted, or else of the start. */
+  /**
+   * The agreed time of the last round in which nothing differed. Before the first such round, it is the time at which
+   * the replay starts.
+   */
   #soundMs: number;
   /** The agreed time of the instance before the present one. */
   #beforeMs: number;
@@ -107,12 +117,15 @@ export class OfflineComparison {
         this.#wholeStates.push(...(await machine.wholeStates(state.versionOf(machine.smId))));
   }
 
-  /** Call with the result of each operation. */
+  /** Adds a result to its machine's running hash. Call it for each operation. */
   returned(machine: StateMachine, result: unknown): void {
     this.#hashed(machine).results?.add(result);
   }
 
-  /** Call when all operations of an instance are executed. */
+  /**
+   * Collects the instance's reports, and takes the hashes if the instance begins a round. Call it when all operations
+   * of the instance are executed.
+   */
   executed(instanceId: number, value: Uint8Array): void {
     if (this.#hasDiffered) return;
     this.#executedUpTo = instanceId;
@@ -125,7 +138,10 @@ export class OfflineComparison {
     this.#beforeMs = this.#parts.state.nowMs;
   }
 
-  /** Takes the reports in a value, which may come after the replay's end. Returns whether the value begins a round. */
+  /**
+   * Collects the voters' reports from a log value, which may lie beyond the replay's end. Returns whether the value
+   * begins a round.
+   */
   hear(value: Uint8Array): boolean {
     let beginsRound = false;
     for (const { smId, payload } of decodeBatch(value).proposals) {
@@ -178,13 +194,16 @@ export class OfflineComparison {
     for (const own of wholeStates) {
       const [smId, , scheme] = own;
       if (!rows.some((row) => row[0] === smId && row[2] === scheme)) continue;
-      // As on a replica, it takes the place of the hash of a small state.
+      // The hash of the whole state replaces the hash of a small state in the round, as it does on a replica.
       const at = round.mine.findIndex((row) => row[0] === smId && row[1] === STATE);
       round.mine[at < 0 ? round.mine.length : at] = own;
     }
   }
 
-  /** Without a majority, the replay is sound if some replica had the same. */
+  /**
+   * Judges a round. The replay differs if a majority outvotes it. If no hash has a majority, it is enough that some
+   * voter had the replay's hash.
+   */
   #judge({ round, nowMs }: TimedRound): void {
     const { voters } = round;
     for (const smId of round.excused) {
@@ -206,15 +225,17 @@ export class OfflineComparison {
     }
     const { smId } = first;
     const aspects = wrong.filter((each) => each.smId === smId).map(({ aspect }) => aspect);
-    // Most rounds have no hash of the state of a machine on bytes.
+    // For a plain `StateMachine`, go back to the last round in which its state agreed, since most rounds do not hash
+    // that state.
     const isOnBytes = this.#machines.get(smId) instanceof ReplayedMachine;
     const restorableMs = isOnBytes ? (this.#agreedMs.get(smId) ?? this.#startMs) : this.#soundMs;
     this.#differs({ ...this.#differenceIn(round, smId, aspects), restorableMs });
   }
 
   /**
-   * The result of a machine on bytes may name its node, or depend on an `smCtx`. So a difference counts only until a state
-   * shows that it does no harm. An `smCtx` can explain only the results of a single voter, since no two nodes share one.
+   * Tracks the plain `StateMachine`s whose results a majority contradicts. A result may contain its node's id, or
+   * depend on an `smCtx`. So a difference counts only until a later state hash shows that it was harmless. An `smCtx`
+   * excuses the difference only if a single voter has reported the other results, since no two nodes share a context.
    */
   #weighResults(round: Round, { smId, aspect, kind, majority }: RowVerdict, nowMs: number): void {
     if (!(this.#machines.get(smId) instanceof ReplayedMachine)) return;
@@ -243,7 +264,11 @@ export class OfflineComparison {
     this.#parts.onDifference(new GaiosError('REPLICA_DIFFERS', why, { facts }));
   }
 
-  /** Gaios 0.6.0 has not recorded whose state was kept, and some states have no hashes to tell. */
+  /**
+   * Warns once if the replicas were split within the replayed part of the log. The replay may then not have the state
+   * that the cluster kept: Gaios 0.6.0 did not record whose state that was, and some states have no hashes that would
+   * tell.
+   */
   #split({ instanceId }: { readonly instanceId: number }): void {
     if (this.#hasWarned || instanceId <= this.#parts.startsAfter || instanceId > this.#executedUpTo) return;
     this.#hasWarned = true;

@@ -1,6 +1,7 @@
 /**
- * The rounds of the audits that Gaios had up to 0.11.0. They are part of the framework's state, whose hash the nodes of 0.11.0
- * compare at each checkpoint. So this state follows the log as theirs does, until the cluster version is 2. Nothing acts on it.
+ * Maintains the state of the audits that Gaios had up to 0.11.0. That state is part of the framework's state, whose
+ * hash the nodes of 0.11.0 compare at each checkpoint. So it has to follow the log exactly as it does on those nodes,
+ * until the cluster version is 2. Nothing else uses it.
  */
 
 import { GaiosError, NO_BYTES, parseJson } from '@gaios/sm-base';
@@ -10,13 +11,13 @@ import { isMajority } from './round.ts';
 
 const ROUNDS_KEPT = 4;
 
-/** The order of the fields is part of the stored format. */
+/** A replica's report in an audit. The order of the fields is part of the stored format. */
 interface Report {
   readonly kind: 'found';
   readonly nodeId: number;
   readonly storageId: string;
   readonly instanceId: number;
-  /** Empty if the replica did not know them. */
+  /** The hash of the results. Empty if the replica did not know them. */
   readonly results: string;
   readonly states: Readonly<Record<string, string>>;
 }
@@ -31,7 +32,7 @@ interface AuditRound {
 export class OldAudits {
   #rounds: readonly AuditRound[] = NONE;
 
-  /** Passes over any value that is not of an audit. */
+  /** Applies a value of an audit, and ignores any other value. */
   execute(value: Uint8Array, instanceId: number, voters: readonly number[]): void {
     const said = decodeJson(value, (json: Report | { readonly kind: 'look' }) =>
       json.kind === 'look' || isReport(json) ? json : undefined,

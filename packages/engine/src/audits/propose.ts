@@ -9,8 +9,9 @@ import type { AuditParts } from './types.ts';
 import type { AuditValue } from './values.ts';
 
 /**
- * Reports are still sent if the group refuses proposals for these reasons. A replica that differs is stalled, and the
- * others have to learn of it. A draining group ends only when no caller waits for a confirmation any more.
+ * The refusals of a group that do not keep a report from being proposed. A replica that differs is stalled, yet the
+ * others have to learn of its fork. A draining group ends only when no caller waits for a confirmation any more, so it
+ * still needs the reports.
  */
 const IGNORED_REFUSALS: readonly ErrorCode[] = ['GROUP_STALLED', 'GROUP_DRAINING'];
 
@@ -30,7 +31,7 @@ export const proposeAuditValue = async (
   }
 };
 
-/** Tells the others what this replica has found in a round, if it votes. */
+/** Proposes a report with this replica's hashes for a round. A replica that is not a voter reports nothing. */
 export const report = (
   parts: AuditParts,
   round: Round,

@@ -1,6 +1,7 @@
 /**
- * Compares the replicas of a machine on request, for a caller that is about to rely on the state of one of them. Their hashes
- * decide if they are quick to take. Otherwise the replicas make a checkpoint, which decides by its rows or its files.
+ * Compares the replicas of a machine on request, for a caller that is about to rely on the state of one replica. If the
+ * state is quick to hash, the hashes decide. Otherwise the replicas make a checkpoint, and its database rows or its
+ * files decide.
  */
 
 import { waitUntil } from '../../util/sleep.ts';
@@ -16,7 +17,10 @@ interface Comparers {
   readonly checkpointRounds: CheckpointRounds;
 }
 
-/** Undefined if no round has begun, or the hashes are late. Never rejects. */
+/**
+ * Runs a comparison, and returns which voters have the majority's state. Returns undefined if no round could be begun,
+ * or if the hashes have not arrived in time. Never rejects.
+ */
 export const findAgreement = async (
   parts: AuditParts,
   { rounds, stateRounds, checkpointRounds }: Comparers,

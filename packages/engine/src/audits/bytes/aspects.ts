@@ -1,24 +1,49 @@
-/** What only machines on bytes can differ in. round.ts has the other aspects. */
+/**
+ * The aspects that are compared only for plain `StateMachine`s, and not for typed machines. An aspect names what a hash
+ * in a report covers. round.ts has the other aspects.
+ */
 
-/** What a machine has returned (result-checks.ts). */
+/** The aspect for the results that a machine has returned (result-checks.ts). */
 export const RESULTS = 'results';
-/** The results without the values of their numbers and booleans (replay-check.ts). */
+/**
+ * The aspect for the form of the results, which leaves out the values of their numbers and booleans (replay-check.ts).
+ */
 export const FORM = 'form';
-/** The sum of the hashes of the numbers in the results, and after a slash how many results that covers (witnesses.ts). */
+/**
+ * The aspect for the numbers in the results (witnesses.ts). Its value is the sum of their hashes, then a slash, and
+ * then the number of results covered.
+ */
 export const NUMBERS = 'numbers';
-/** Followed by the name of a field with a number or an object (field-hashes.ts). */
+/**
+ * The prefix of the aspect for a field that holds a number or an object. The field's name follows (field-hashes.ts).
+ */
 export const FIELD = 'field ';
-/** The same for any other field. It may hold the role of its node, so its difference is no witness of a fork. */
+/**
+ * Like `FIELD`, for a field of any other type. Such a field may hold its node's role, so a difference in it is no
+ * evidence of a fork.
+ */
 export const FLAG = 'flag ';
-/** Followed by the id of a node: the results of the operations that it has proposed (result-evidence.ts). */
+/**
+ * The prefix of the aspect for the results of the operations that one node has proposed. The node's id follows
+ * (result-evidence.ts).
+ */
 export const PROPOSED_BY = 'results of ';
-/** A row without a hash. It says that the machine had a proposer's `smCtx`, which may explain the results of that node alone. */
+/**
+ * The aspect of a row without a hash, which says that an operation had an `smCtx`. Only the proposer has that context,
+ * so it may explain why the results differ on that node alone.
+ */
 export const CONTEXT = 'context';
-/** What the operations in the log have led to, when a start executes them again (replay-check.ts). No round has this aspect. */
+/**
+ * The aspect of a fork in which a replay at the start gives old operations another effect than the log has recorded
+ * (replay-check.ts). No round has a hash for this aspect.
+ */
 export const HISTORY = 'history';
 
 export const isOfField = (aspect: string): boolean => aspect.startsWith(FIELD) || aspect.startsWith(FLAG);
 
-/** Whether this aspect says nothing about the state, whether the replicas agree in it or not. */
+/**
+ * Whether the aspect is only a hint. Neither agreement nor a difference in such an aspect proves anything about the
+ * state.
+ */
 export const isHintOnly = ({ aspect }: { readonly aspect: string }): boolean =>
   [FORM, NUMBERS, CONTEXT].includes(aspect) || aspect.startsWith(RESULTS) || isOfField(aspect);

@@ -1,7 +1,8 @@
 /**
- * Hashes of the fields of a small machine without a `stateHash`. They are a second witness for results that differ (witnesses.ts),
- * and prove nothing alone, since a field need not be state. A field counts only if it has changed since the start, which leaves
- * out settings such as the node's zone. Reading the fields runs no code of the user.
+ * Hashes the fields of a small machine that has no `stateHash`. If the replicas' results differ, these hashes are a
+ * second witness of a fork (witnesses.ts). They prove nothing alone, since a field need not be part of the replicated
+ * state. A field counts only if it has changed since the start, which leaves out settings such as the node's zone.
+ * Reading the fields runs none of the user's code.
  */
 
 import { types } from 'node:util';
@@ -12,18 +13,21 @@ import { isOnThread } from '../../api/machine-results.ts';
 import { NODE_WORK } from '../round-budget.ts';
 import { FIELD, FLAG } from './aspects.ts';
 
-/** One value takes this much of a round's work. */
+/** The units of work that hashing one value costs, out of a round's budget (round-budget.ts). */
 const WORK_PER_VALUE = 10;
 const BYTES_PER_VALUE = 256;
 const DEPTH_MAX = 64;
-/** Each field is a row in the log. */
+/** The most changed fields that are reported. Each field adds a row to the report in the log. */
 const ROWS_MAX = 16;
 const FLOAT = new DataView(new ArrayBuffer(8));
-/** These keep no state of the user. */
+/** The prototypes of Gaios's base classes. They keep none of the user's state, so `isOpen` need not inspect them. */
 const BASES = new Set<unknown>([StateMachine.prototype, SnapshotStateMachine.prototype]);
 const IS_OPEN = new WeakMap<object, boolean>();
 
-/** Whether the objects with this prototype have all their data in properties. A built-in class and `#private` members hide some. */
+/**
+ * Whether the objects with this prototype keep all their data in ordinary properties. Built-in classes, and classes
+ * with `#private` members, hide some of their data.
+ */
 const isOpen = (prototype: object | null): boolean => {
   if (prototype === null || BASES.has(prototype)) return true;
   if (types.isProxy(prototype)) return false;
@@ -37,11 +41,14 @@ const isOpen = (prototype: object | null): boolean => {
   return IS_OPEN.get(prototype) === true;
 };
 
-/** The value of a property. It is undefined for a getter. */
+/** Returns the value of an own property without running a getter. For a getter, it returns undefined. */
 const valueOf = (owner: object, key: string | number): unknown =>
   Reflect.getOwnPropertyDescriptor(owner, key)?.value;
 
-/** Hashes values until they are too many, or one of them hides data. The order of keys does not count, since a load may change it. */
+/**
+ * Hashes values recursively. It fails if there are too many values, or if an object hides data (`isOpen`). The order of
+ * keys does not affect the hash, since loading a checkpoint may change that order.
+ */
 class Reader {
   #valuesLeft: number;
 
@@ -108,10 +115,10 @@ class Reader {
 
 export class FieldHashes {
   readonly #machine: StateMachine;
-  /** By aspect. It is undefined once the fields could not be read. */
+  /** The hashes of the fields at the start, by aspect. It becomes undefined for good if the fields cannot be read. */
   #initial: ReadonlyMap<string, number> | undefined;
 
-  /** Call before the machine executes or loads anything. */
+  /** Records the initial hashes of the fields. Call it before the machine executes or loads anything. */
   constructor(machine: StateMachine, workMax: number) {
     this.#machine = machine;
     const isReadable =
@@ -119,7 +126,10 @@ export class FieldHashes {
     if (isReadable) this.#initial = this.#read(workMax);
   }
 
-  /** The hashes of the fields that have changed. There are none if a part of the state may be hidden, or if it has ever been large. */
+  /**
+   * Returns the hashes of the fields that have changed since the start. It returns none if a part of the state may be
+   * hidden, or if the state has ever been too large to hash.
+   */
   changed(workMax: number): (readonly [aspect: string, hash: number])[] {
     const present = this.#initial && this.#read(workMax);
     if (present === undefined) this.#initial = undefined;
@@ -137,7 +147,7 @@ export class FieldHashes {
         hashes.set(`${isFlag ? FLAG : FIELD}${key}`, reader.hash(value));
       }
     } catch {
-      // A buffer was detached.
+      // Reading a detached buffer throws. Treat the fields as unreadable then.
       return undefined;
     }
     return reader.hasFailed ? undefined : hashes;

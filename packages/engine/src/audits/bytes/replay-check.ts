@@ -1,7 +1,8 @@
 /**
- * Checks the replay of the machines on bytes at a start against the hashes in the log, so that an edited `execute` cannot change
- * what was acknowledged (docs/forks.md, "A replay that differs"). The verdict falls at the end of the replay, since a later
- * state that agrees clears all differences before it. Unlike the other verdicts, this one may stop every replica.
+ * Checks the replay of plain `StateMachine`s at a start against the hashes in the log, so that an edited `execute`
+ * cannot change what was acknowledged (docs/forks.md, "A replay that differs"). The decision is made at the end of the
+ * replay, since a later state that agrees clears all earlier differences. Unlike the other comparisons, this check may
+ * stop every replica.
  */
 
 import type { ComparedMachine, ComparedMachines } from '../compared-machine.ts';
@@ -16,7 +17,10 @@ import { CONTEXT, FORM, isOfField, NUMBERS, RESULTS } from './aspects.ts';
 import type { StateRounds } from './state-rounds.ts';
 import { NumberDrift, verdictOfFields } from './witnesses.ts';
 
-/** How long one hash may take, in limits of a hash in a running group. No caller waits for a replay. */
+/**
+ * How long one hash may take in a replay, as a multiple of the limit in a running group. A replay can afford more,
+ * since no caller waits for it.
+ */
 const LIMITS = 4;
 
 interface Comparers {
@@ -25,15 +29,18 @@ interface Comparers {
   readonly forks: Forks;
 }
 
-/** The first rounds in which a machine has differed from the log, since its state has last agreed. */
+/**
+ * For each kind of difference from the log: the instance of the first round that showed it, since the machine's state
+ * last agreed.
+ */
 interface Differences {
-  /** Its state, by any `stateHash`. */
+  /** The state differs, but `stateHash` may have been edited, so this alone proves nothing. */
   state?: number;
-  /** Its results, unless their form has changed, too. */
+  /** The results differ. This is not noted if their form has changed, too. */
   results?: number;
-  /** The numbers in its results, in a way that no constant explains (witnesses.ts). */
+  /** The numbers in the results differ, in a way that no constant explains (witnesses.ts). */
   drift?: number;
-  /** A difference that needs no further witness. */
+  /** A difference that proves a fork without further evidence. */
   proof?: number;
 }
 
@@ -46,22 +53,33 @@ export class ReplayCheck {
   readonly #differences = new Map<ComparedMachine, Differences>();
   /** The last round in which the state of each machine has agreed with the log. */
   readonly #agreedAt = new Map<ComparedMachine, number>();
-  /** The machines whose results have differed on every voter. Their numbers need not replay alike. */
+  /**
+   * The machines whose results have differed on every voter. A replay of such a machine need not give the same numbers.
+   */
   readonly #varying = new Set<ComparedMachine>();
-  /** Of the start of this node whose results each machine has last differed from. Another start may have had another process id. */
+  /**
+   * For each machine, the drift of its numbers from the results that one earlier process of this node reported. `boot`
+   * names that process. Each process needs its own drift, since the results may contain the process id.
+   */
   readonly #drifts = new Map<
     ComparedMachine,
     { readonly boot: number | undefined; readonly drift: NumberDrift }
   >();
   /** The machines whose hash has thrown, or was too slow. */
   readonly #unhashable = new Set<ComparedMachine>();
-  /** They are apart from the rounds of the comparison, in which any other hash would be a fork. */
+  /**
+   * The rounds of the replay. They are kept apart from the rounds of `Comparison`, where any differing hash would count
+   * as a fork.
+   */
   #rounds: readonly Round[] = [];
-  /** The hashes that a value of this instance has asked for. */
+  /** The state hashes that a `compare` value in this instance has asked for. */
   #asked: { readonly instanceId: number; readonly rows: HashRow[] } | undefined;
   #hashingMs = 0;
   #isJudging = false;
-  /** Whether the comparison is turned off, and the log has hashes that no `isOff` follows. */
+  /**
+   * Whether this node still has to propose `isOff`: its comparison is turned off, and the log has hashes that no
+   * `isOff` follows.
+   */
   #owesNotice = false;
 
   constructor(parts: AuditParts, comparers: Comparers) {
@@ -70,19 +88,23 @@ export class ReplayCheck {
     this.#budget = new RoundBudget(parts);
   }
 
-  /** Whether no automatic checkpoint may be made yet, since it could keep a past that has changed. */
+  /**
+   * Whether automatic checkpoints have to wait for this check. A checkpoint made earlier could preserve a wrongly
+   * replayed state.
+   */
   get holdsCheckpoints(): boolean {
     const { group, replayTo } = this.#parts;
     if (group.executor.executedUpTo >= replayTo) return this.#isJudging;
     return this.#comparers.machines.compared.some(({ replica }) => replica === undefined);
   }
 
-  /** A value of the replay that may have asked for hashes is being executed. Never rejects. */
+  /** Takes the state hashes that a replayed `compare` value asks for, if any. Never rejects. */
   hash({ states }: Compare, instanceId: number): Promise<void> | undefined {
     if (states === undefined || this.#asked?.instanceId === instanceId) return undefined;
     const { group, groupCount } = this.#parts;
     const { rows } = (this.#asked = { instanceId, rows: [] });
-    // When its time is used up, a replay hashes fewer and fewer of the rounds that are far from its end.
+    // Hash every round until the time for hashing is used up. After that, `admits` skips most rounds that are far from
+    // the end of the replay.
     const isAdmitted =
       this.#budget.admits(instanceId) || this.#hashingMs < this.#comparers.stateRounds.limitMs / groupCount();
     const machines = this.#machines.filter(
@@ -109,7 +131,10 @@ export class ReplayCheck {
     }
   }
 
-  /** A round of the replay has begun. `isThorough`: it may hash the rows of small databases. */
+  /**
+   * Records this replica's hashes for a round of the replay. With `isThorough`, it also hashes the rows of small
+   * databases.
+   */
   began({ instanceId, checksum, voters, mine }: Round, isThorough: boolean): void {
     const round = new Round({ instanceId, checksum, voters });
     if (this.#asked?.instanceId === instanceId) round.mine.push(...this.#asked.rows);
@@ -124,7 +149,10 @@ export class ReplayCheck {
     if (round.mine.length > 0) this.#rounds = [...this.#rounds, round].slice(-ROUNDS_KEPT);
   }
 
-  /** Call for each report. Those of the last rounds may come after the end of the replay. */
+  /**
+   * Compares a voter's report with the replay. Call it for every report, since the reports of the last replayed rounds
+   * may come after the end of the replay.
+   */
   heard(report: Hashes): void {
     const { group, replayTo } = this.#parts;
     if (report.instanceId > replayTo) return;
@@ -160,19 +188,22 @@ export class ReplayCheck {
     const note = (kind: keyof Differences): void =>
       void this.#differences.set(machine, { [kind]: instanceId, ...this.#differences.get(machine) });
     if (state?.kind === 'outvoted') {
-      // Gaios hashes rows by itself. An edited `stateHash` may give another hash for the same state.
+      // A different state is proof only if it was hashed in the same way: by Gaios, which hashes database rows itself,
+      // or by the same `stateHash`. An edited `stateHash` may give another hash for the same state.
       const isSameHash = state.majority.every(({ hashCode }) => hashCode?.[smId] === machine.hashCode);
       note(machine.hasRows || machine.hashesCheckpoints || isSameHash ? 'proof' : 'state');
     }
-    // A result may name its node, so only the results that this node has itself returned count.
+    // Compare only with results that this node has itself returned before, since a result may contain its node's id.
     const before = results?.majority.find(({ nodeId }) => nodeId === this.#parts.self.nodeId);
     if (results?.kind !== 'outvoted' || before === undefined || form?.kind === 'outvoted') return;
     note('results');
-    // A result may also name its process. So without a hash, only an edit of the class is held against the replay.
+    // A result may also contain its process id. So without a state hash, differing results count only if the class has
+    // been edited.
     const isEdited = before.code[smId] !== machine.code;
     if (!(machine.lacksHash || machine.isLarge) || !isEdited || form?.kind !== 'agreed') return;
     if (fields === 'outvoted') return note('proof');
-    // A replay has no `smCtx`. Another voter with the same results shows that they did not depend on it.
+    // Ignore results that had an `smCtx`, which a replay lacks. They do count if another voter had the same results,
+    // since that shows that they did not depend on the context.
     if (results.majority.length === 1 && round.hasAny(smId, CONTEXT)) return;
     if (this.#driftOf(machine, before.boot).shows(round, verdicts)) note('drift');
   }
@@ -185,7 +216,7 @@ export class ReplayCheck {
     return drift;
   }
 
-  /** The round that shows that the past has changed, if there is one. */
+  /** Returns the instance of the round which proves that the replay differs from the original run, if there is one. */
   #verdictOn(machine: ComparedMachine): number | undefined {
     const { state, results, drift, proof } = this.#differences.get(machine) ?? {};
     return (
@@ -201,7 +232,10 @@ export class ReplayCheck {
     }
   }
 
-  /** Further instances were executed. Records in the log that the comparison is turned off, since the code may change meanwhile. */
+  /**
+   * Proposes `isOff` after the replay, if this node owes it. That value records in the log that the comparison is
+   * turned off, since the code may change while it is off. Called when further instances were executed.
+   */
   progressed(): void {
     const { group, replayTo } = this.#parts;
     if (!this.#owesNotice || group.executor.executedUpTo < replayTo) return;
@@ -211,13 +245,13 @@ export class ReplayCheck {
     );
   }
 
-  /** That record is being executed. */
+  /** Handles an `isOff` value in the log. No replay is checked against the rounds before that value. */
   turnedOff(): void {
     this.#owesNotice = false;
     this.forget();
   }
 
-  /** The rounds so far say nothing about the present state. */
+  /** Drops the rounds and differences so far. Call it when they say nothing about the present state any more. */
   forget(): void {
     this.#rounds = [];
     this.#differences.clear();

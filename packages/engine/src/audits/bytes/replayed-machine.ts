@@ -1,6 +1,7 @@
 /**
- * A machine on bytes in a replay without a node (../offline-comparison.ts). The replay has one module for the whole log, and
- * runs it on the main thread. So unlike a replica, it also compares itself with other code, and with machines on threads.
+ * Hashes a plain `StateMachine` in a replay without a node (../offline-comparison.ts). Such a replay runs one version
+ * of the code for the whole log, on the main thread. So unlike a replica, it also compares its results with those of
+ * other code, and of machines on threads.
  */
 
 import { inSlices, type Slices } from '@gaios/sm-base';
@@ -14,12 +15,16 @@ import { RESULTS } from './aspects.ts';
 const UNPAUSED: Slices = { pause: () => undefined, hold: () => () => {} };
 
 export class ReplayedMachine extends HashedMachine {
-  /** A voter's row, in the scheme that the replay's hash of the same thing has. */
+  /**
+   * Converts a row of results to a scheme that leaves out the code, so that a voter's row and the replay's row can be
+   * compared.
+   */
   comparable(row: HashRow): HashRow {
     const [, aspect, scheme] = row;
     if (aspect !== RESULTS) return row;
     const [, , code = ''] = scheme.split('/');
-    // A thread turns an instance of a class into a plain object.
+    // Keep a row from a thread incomparable if the results have contained class instances. A thread turns those into
+    // plain objects, which hash differently.
     if (code.endsWith('.thread') && this.results!.hadInstance) return row;
     return ofAnyCode(row);
   }
@@ -28,7 +33,10 @@ export class ReplayedMachine extends HashedMachine {
     return super.takeOutcomes().map((row) => this.comparable(row));
   }
 
-  /** The row of a round that asks for `states`, if the machine can be hashed. */
+  /**
+   * Hashes the whole state, for a round that asks for `states`. Returns one row, or none if the machine cannot be
+   * hashed.
+   */
   async wholeStates(version: number): Promise<HashRow[]> {
     const { machine, groupIdx, smId, scheme, contents } = this;
     const rowOf = (hash: string): HashRow[] => [[smId, STATE, `${scheme}/whole/periodic`, hash]];

@@ -1,7 +1,8 @@
 /**
- * What follows if the replicas of a machine on bytes have returned different results. That proves nothing, since a result may
- * name its node. So the states are compared, and they decide. If they cannot be compared, the results are reported as a fork,
- * and stop the replica only with a second witness (result-evidence.ts).
+ * Follows up when the replicas of a plain `StateMachine` have returned different results. That alone proves no fork,
+ * since a result may contain its node's id. So the states are compared, and they decide. If the states cannot be
+ * compared, the differing results are reported as a fork, but they stop the replica only if a second witness confirms
+ * them (result-evidence.ts).
  */
 
 import type { ForkStatus } from '../../api/fork-types.ts';
@@ -16,11 +17,17 @@ import { CONTEXT, RESULTS } from './aspects.ts';
 import type { StateRounds } from './state-rounds.ts';
 import type { AuditedCheckpoints, AuditParts } from '../types.ts';
 
-/** The results of some programs always differ, and a comparison may cost a checkpoint. So the rest after each one grows. */
+/**
+ * The pause before a machine's differing results are followed up again. It grows each time, because the results of some
+ * programs always differ, and each comparison may cost a checkpoint.
+ */
 const REST = { firstMs: 600_000, factor: 10, maxMs: 86_400_000 };
 /** Each voter waits this much longer than the one before it, so that usually only one asks for a checkpoint. */
 const STAGGER_MS = 500;
-/** How long a difference with an `smCtx` waits for a proposal of another node, which may show that only proposers differ. */
+/**
+ * How long to wait for a proposal of another node, when results that had an `smCtx` differ. That proposal may show that
+ * the results differ only at the proposer.
+ */
 const CONTEXT_PATIENCE_MS = 30_000;
 
 interface Comparers {
@@ -31,7 +38,10 @@ interface Comparers {
   readonly checkpointRounds: CheckpointRounds;
 }
 
-/** A replica that is outvoted does not wait for the rest that weaker evidence has caused. */
+/**
+ * The key of a machine's pause in `#rests`. It includes the strength of the evidence, so that an outvoted replica does
+ * not sit out a pause that weaker evidence has begun.
+ */
 const restKeyOf = ({ smId, evidence }: ComparedMachine): string =>
   `${smId}/${evidence.isOutvoted}/${evidence.restsOnFiles}`;
 
@@ -41,7 +51,7 @@ export class ResultChecks {
   round: Round | undefined;
   readonly #parts: AuditParts;
   readonly #comparers: Comparers;
-  /** By `restKeyOf`. */
+  /** The pauses between follow-ups, keyed by `restKeyOf`. */
   readonly #rests = new Map<string, { readonly ms: number; readonly untilMs: number }>();
 
   constructor(parts: AuditParts, comparers: Comparers) {
@@ -49,7 +59,10 @@ export class ResultChecks {
     this.#comparers = comparers;
   }
 
-  /** Call when a round has heard a report. Before the end of the startup check, the results are those of a log that other code has executed. */
+  /**
+   * Weighs a round's results, and begins a follow-up if they differ. Call it when the round has got a report. Rounds
+   * before the end of the startup check get no follow-up, since other code may have produced their results.
+   */
   heard(round: Round): void {
     const isLive = round.instanceId > this.#comparers.forks.checkEndedAt;
     this.#weigh(round, isLive);
@@ -58,7 +71,7 @@ export class ResultChecks {
     void this.#followUp(round).finally(() => (this.round = undefined));
   }
 
-  /** A checkpoint has replaced the states. */
+  /** Resets the pauses and the evidence, after a checkpoint has replaced the machines' states. */
   restored(): void {
     const { machines, forks } = this.#comparers;
     this.#rests.clear();
@@ -69,7 +82,10 @@ export class ResultChecks {
       else evidence.replaced();
   }
 
-  /** Compares the files while the states are known to be equal, to learn whether a load changes their bytes. */
+  /**
+   * Requests a checkpoint right after a reload, while the states are known to be equal. Comparing its files shows
+   * whether loading a state changes the bytes that the machine writes.
+   */
   async #compareAfterReload(): Promise<void> {
     const { clock, group } = this.#parts;
     await waitUntil(clock, () => group.refusal(true) === undefined, CONTESTED_MS);
@@ -79,7 +95,8 @@ export class ResultChecks {
   #weigh(round: Round, isLive: boolean): void {
     const { self, replayTo } = this.#parts;
     const hasCheckpoints = this.checkpoints?.areOffered === true;
-    // Without checkpoints, a restart must stop again for a difference that its replay repeats.
+    // Skip a round from before the end of the startup check, unless it is replayed in a group without checkpoints.
+    // There, a restarted replica must stop again for a difference that its replay repeats.
     if (!isLive && (hasCheckpoints || round.instanceId > replayTo)) return;
     for (const machine of this.#comparers.machines.compared.filter(({ lacksHash }) => lacksHash)) {
       machine.evidence.weigh(round, { smId: machine.smId, nodeId: self.nodeId, isLive });
@@ -87,7 +104,10 @@ export class ResultChecks {
     }
   }
 
-  /** Call if no checkpoint can decide. Returns whether the results and their witness have outvoted this replica. */
+  /**
+   * Stops this replica if a majority has other results and a witness confirms the fork. Returns whether it did so. Call
+   * it only if no checkpoint can decide.
+   */
   #stopIfOutvoted(machine: ComparedMachine): boolean {
     const { forks } = this.#comparers;
     const { smId, evidence } = machine;
@@ -95,7 +115,8 @@ export class ResultChecks {
     const { instanceId, majority } = evidence.proof;
     const hasStopped = ({ nodeId, reaction }: ForkStatus): boolean =>
       reaction !== 'serves' && majority.some((each) => each.nodeId === nodeId);
-    // Only a minority may stop, also if a node of that majority was outvoted in another round.
+    // Do not stop if a node of that majority has itself stopped, after being outvoted in another round. Only a minority
+    // may stop.
     if (forks.status.some(hasStopped)) return false;
     const verdicts = [{ aspect: RESULTS, kind: 'outvoted', majority }] as const;
     forks.outvoted({ smId, machine, instanceId, verdicts, isProven: true }, false);
@@ -104,7 +125,7 @@ export class ResultChecks {
 
   #differing(round: Round): ComparedMachine[] {
     const nowMs = this.#parts.clock.monotonicMs();
-    // A learner reports nothing, and minds only a majority.
+    // A replica that has not reported, such as a learner, counts as differing only if a majority outvotes it.
     const differs = (kind: RowVerdict['kind']): boolean =>
       kind === 'outvoted' || (round.isReported && (kind === 'split' || kind === 'contested'));
     return round
@@ -129,7 +150,7 @@ export class ResultChecks {
     if (hasCheckpoints && !undecided().every(isHashed)) await this.#compareCheckpoints(round);
     for (const machine of differing) {
       const { smId } = machine;
-      // A later round will compare a hash.
+      // Skip a machine whose state has a hash, since a later round will compare that hash.
       if (isHashed(machine) || (hasCheckpoints && machine.hashesState)) continue;
       const isExplained = undecided().includes(machine) && (await this.#dependsOnContext(machine, round));
       if (round.isOver) return;
@@ -145,7 +166,10 @@ export class ResultChecks {
     }
   }
 
-  /** Whether an `smCtx` explains the results of this round, since those of another proposer have differed in the same way. */
+  /**
+   * Whether an `smCtx` explains the differing results of this round. It does if the results have also differed at
+   * another node when that node was the proposer. This waits a while for such evidence.
+   */
   async #dependsOnContext({ smId, evidence }: ComparedMachine, round: Round): Promise<boolean> {
     if (!round.hasAny(smId, CONTEXT)) return false;
     const isKnown = (): boolean =>
@@ -180,7 +204,10 @@ export class ResultChecks {
     if (!round.isOver) await checkpointRounds.decided(checkpointRounds.lastMarker);
   }
 
-  /** The results of all groups may differ at once. Work that is slow does not hold up the next group for long. */
+  /**
+   * Runs `work` when it is this group's turn to hash, since the results of all groups may differ at once. Slow work
+   * holds up the next group for at most `PATIENCE_MS`.
+   */
   #inTurn(work: () => Promise<void>): Promise<void> {
     const { clock, hashTurns } = this.#parts;
     return new Promise((resolve) => {

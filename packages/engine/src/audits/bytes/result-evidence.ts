@@ -1,8 +1,9 @@
 /**
- * What the results of a machine without a hash say about its state. A correct program may return other results at the proposer
- * of an operation, or on every node. So the results are compared for each proposer apart, and a machine whose results have once
- * differed on every node, or with equal files, is never stopped by them. A result may also differ on just one node,
- * so a stop needs a second witness: the files of a checkpoint, or one of witnesses.ts.
+ * Collects what the results of a machine without a state hash say about its state. A correct program may return
+ * different results at the proposer of an operation, or even on every node. So the results are compared separately for
+ * each proposer. A machine is never stopped for its results if they have once differed on every node, or differed while
+ * the checkpoint files were equal. A correct result may also differ on just one node. So a stop needs a second witness:
+ * the files of a checkpoint, or one of those in witnesses.ts.
  */
 
 import type { HashRow } from '../comparison-values.ts';
@@ -18,29 +19,40 @@ export interface Outvoting {
 
 interface Weighing {
   readonly smId: number;
-  /** This node. */
+  /** The id of this node. */
   readonly nodeId: number;
-  /** If not, the round is replayed. It then counts only if an earlier process of this node had the same results. */
+  /**
+   * False if the round is replayed. A replayed round counts only if an earlier process of this node had the same
+   * results.
+   */
   readonly isLive: boolean;
 }
 
 const isOfProposer = ([, aspect]: HashRow): boolean => aspect.startsWith(PROPOSED_BY);
 
 export class ResultEvidence {
-  /** Whether results have differed on every node, or although the files were equal. */
+  /**
+   * Whether the results are known to vary between nodes: they have differed on every node, or while the files were
+   * equal.
+   */
   variesByNode = false;
-  /** Whether the results of another proposer have differed, or those of this one although the files were equal. */
+  /**
+   * Whether the results are known to vary at their proposer: another node's results have differed for its own
+   * proposals, or this node's have while the files were equal.
+   */
   variesAtProposer = false;
-  /** The first round in which this replica was outvoted in the operations of another node. */
+  /**
+   * The first round in which a majority had other results than this replica, for operations that another node proposed.
+   */
   #inOthers: Outvoting | undefined;
-  /** The same for the operations that this node has proposed. */
+  /** Like `#inOthers`, but for operations that this node proposed. */
   #inOwn: Outvoting | undefined;
-  /** The first round like `#inOthers` that has a witness. */
+  /** The first round like `#inOthers` in which a second witness has confirmed the difference. */
   #witnessed: Outvoting | undefined;
   #drift = new NumberDrift();
-  /** The last round in which a majority had the fields of this replica. */
+  /** The last round in which a majority had the same field hashes as this replica. */
   #fieldsAgreedAt = 0;
-  /** The last marker at which a majority had the files of this replica. */
+  /** The instance of the last checkpoint at which a majority had the same files as this replica. */
   #filesAgreedAt = 0;
 
   /** Whether a majority has had other results for the operations of another node. */
@@ -53,14 +65,15 @@ export class ResultEvidence {
     return this.variesByNode ? undefined : this.#witnessed;
   }
 
-  /** Whether the results differ without a `proof`, so that a stop relies on the files. */
+  /** Whether the results differ without a `proof`, so that only the files of a checkpoint could justify a stop. */
   get restsOnFiles(): boolean {
     return this.#witnessed === undefined && (this.#inOthers ?? this.#inOwn) !== undefined;
   }
 
   /**
-   * Whether the results confirm that files which a majority outvotes are those of another state. A program may have other results on
-   * one node, and other bytes after a load. It must not stop again and again, so after a reload, the files must have agreed.
+   * Whether the results confirm a fork, when a majority has other checkpoint files than this replica. A correct program
+   * may have other results on one node, and write other bytes after a load. Such a replica must not stop again and
+   * again. So after a reload, the files count only if they have agreed with the majority's since.
    */
   confirmsFiles(hasReloaded: boolean): boolean {
     if (this.variesByNode) return false;
@@ -68,7 +81,7 @@ export class ResultEvidence {
     return (this.isOutvoted || !this.variesAtProposer) && (!hasReloaded || this.#filesAgreedAt > 0);
   }
 
-  /** Call when a round has heard a report. */
+  /** Updates the evidence from a round's verdicts. Call it when the round has got a report. */
   weigh(round: Round, weighing: Weighing): void {
     const verdicts = round.verdicts().filter(({ smId }) => smId === weighing.smId);
     const fields = verdictOfFields(verdicts);
@@ -80,19 +93,22 @@ export class ResultEvidence {
     this.#clear();
   }
 
-  /** A majority has made the same files as this replica at that marker. */
+  /** Notes that a majority has made the same files as this replica, in the checkpoint at `instanceId`. */
   filesAgreed(instanceId: number): void {
     this.#filesAgreedAt = Math.max(this.#filesAgreedAt, instanceId);
     this.#clear();
   }
 
-  /** A fork was resolved, so what has differed before says nothing about the class. */
+  /**
+   * Drops all evidence after a fork was resolved. The earlier differences came from the fork, and say nothing about the
+   * class.
+   */
   forget(): void {
     this.variesByNode = this.variesAtProposer = false;
     this.replaced();
   }
 
-  /** A checkpoint has replaced the state. */
+  /** Drops the evidence about the present state, after a checkpoint has replaced that state. */
   replaced(): void {
     this.#inOthers = this.#inOwn = this.#witnessed = undefined;
     this.#drift = new NumberDrift();
@@ -107,18 +123,21 @@ export class ResultEvidence {
   ): void {
     const proposer = Number(aspect.slice(PROPOSED_BY.length));
     const differs = (id: number): boolean => round.agreesWith(id, smId, aspect) === false;
-    // Of two voters, one is the proposer.
+    // A split shows results that vary by node only with more than two voters. With two, one is the proposer, which may
+    // rightly differ.
     if (kind === 'split' && round.voters.length > 2) this.variesByNode = true;
     if (kind === 'agreed' && proposer !== nodeId && differs(proposer)) this.variesAtProposer = true;
     if (kind !== 'outvoted' || (!isLive && round.agreesWith(nodeId, smId, aspect) !== true)) return;
     const others = majority.filter((each) => each.nodeId !== nodeId);
     const nodeIds = others.map((each) => each.nodeId);
-    // A single voter cannot show that equal states have equal results.
+    // Require an agreeing majority of at least two other voters. A single voter cannot show that equal states give
+    // equal results.
     if (others.length < 2 || !round.hasEqualMajority(nodeIds, isOfProposer)) return;
     const outvoting = { instanceId: round.instanceId, majority: others };
     const isWitnessed = hasWitness();
     if (proposer === nodeId) {
-      // An `smCtx` explains other results here, and a load explains other files.
+      // If an operation had an `smCtx`, count this node's own proposals only with a witness. The context could explain
+      // its other results, and a load could explain its other files.
       if (isWitnessed || !round.hasAny(smId, CONTEXT)) this.#inOwn ??= outvoting;
       return;
     }
@@ -126,7 +145,10 @@ export class ResultEvidence {
     if (isWitnessed) this.#witnessed ??= outvoting;
   }
 
-  /** Drops the differences after which the files or the fields have agreed. */
+  /**
+   * Drops the differences after which the files or the fields have agreed. If the files agreed, it also notes that the
+   * results vary without a fork.
+   */
   #clear(): void {
     const isUpTo = (outvoting: Outvoting | undefined, instanceId: number): boolean =>
       outvoting !== undefined && outvoting.instanceId <= instanceId;

@@ -1,6 +1,7 @@
 /**
- * A running hash of what a machine on bytes has returned since the last round. It is made to find accidents, and costs
- * nanoseconds for a small result. To change it, raise `SCHEME` in ../hashed-machine.ts.
+ * A running hash of the results that a plain `StateMachine` has returned since the last round. It is meant to find
+ * accidental differences, and costs nanoseconds for a small result. If you change how it hashes, raise `SCHEME` in
+ * ../hashed-machine.ts.
  */
 
 import { types } from 'node:util';
@@ -8,14 +9,20 @@ import zlib from 'node:zlib';
 import { EXECUTED_BEFORE } from '@gaios/sm-base';
 import { mix } from '@gaios/sm-base/internal';
 
-/** So many values of a result count. A text or a byte array takes one more for each `BYTES_PER_VALUE`. */
+/**
+ * The most values that are hashed in one result. A string or a byte array counts as one more value for each
+ * `BYTES_PER_VALUE`.
+ */
 const VALUES_MAX = 256;
 const BYTES_PER_VALUE = 256;
-/** The hashing of a round ends with so many larger results. Even listing the keys of a large object takes milliseconds. */
+/**
+ * After this many results that exceed `VALUES_MAX`, no further results are hashed in the round. Even listing the keys
+ * of a large object takes milliseconds.
+ */
 const LARGE_MAX = 4;
-/** From this length on, zlib is faster than a loop. */
+/** From this length on, strings and bytes are hashed with zlib, which is then faster than a loop. */
 const LONG = 64;
-/** What a value of each type adds to the form. */
+/** The constants that a value adds to the hash of the form (`HashedResults.form`), by its type. */
 const [NUMBER, BIGINT, BOOLEAN, OTHER] = [mix(10, 1), mix(10, 2), mix(10, 3), mix(10, 4)];
 const FLOAT = new DataView(new ArrayBuffer(8));
 
@@ -26,14 +33,17 @@ export interface ProposerResults {
 }
 
 export interface HashedResults {
-  /** Equally many results up to one instance are those of the same operations. */
+  /**
+   * The number of results. If two replicas have equally many results up to the same instance, these belong to the same
+   * operations.
+   */
   readonly count: number;
   readonly hash: string;
   /** A hash of the types, keys and texts in the results. Results that differ only in numbers and booleans have the same form. */
   readonly form: string;
-  /** As the aspect `NUMBERS`. */
+  /** The value of the aspect `NUMBERS` (aspects.ts). */
   readonly numbers: string;
-  /** By the id of the proposing node. */
+  /** The count and the hash of the results for each proposing node, by its id. */
   readonly byProposer: ReadonlyMap<number, Readonly<ProposerResults>>;
   /** Whether an operation had an `smCtx`, which only its proposer has. */
   readonly hadContext: boolean;
@@ -41,7 +51,7 @@ export interface HashedResults {
 
 export class ResultHash {
   count = 0;
-  /** Whether a result has ever had an instance of the user's classes. */
+  /** Whether any result so far has contained an instance of a user's class. */
   hadInstance = false;
   #hash = 0;
   #form = 0;
@@ -67,12 +77,12 @@ export class ResultHash {
       own.count++;
       own.hash = mix(own.hash, hash);
     } catch {
-      // A getter or a proxy has thrown.
+      // Ignore an error that a getter or a proxy in the result has thrown.
     }
     if (this.#valuesLeft < 0) this.#large++;
   }
 
-  /** Starts anew. */
+  /** Returns the hashes of the results so far, and resets them. */
   take(): HashedResults {
     const taken = {
       count: this.count,
@@ -88,7 +98,10 @@ export class ResultHash {
     return taken;
   }
 
-  /** What is no plain data counts as nothing. */
+  /**
+   * Returns the hash of one value. Anything that is not plain data, such as a function or a class instance, hashes to
+   * 0.
+   */
   #of(value: unknown): number {
     if (--this.#valuesLeft < 0) return 0;
     if (typeof value === 'number') {
@@ -110,7 +123,7 @@ export class ResultHash {
     return 0;
   }
 
-  /** Adds a hash to the form, in which the order does not count, and returns that hash. */
+  /** Adds a hash to the hash of the form, and returns its argument. The form is a sum, so the order does not matter. */
   #inForm(hash: number): number {
     this.#form = (this.#form + hash) | 0;
     return hash;
@@ -127,7 +140,10 @@ export class ResultHash {
     return hash;
   }
 
-  /** The order of the keys does not count, since a load may change it. So a part of an object says nothing. */
+  /**
+   * Hashes an object regardless of the order of its keys, since a load may change that order. An object that exceeds
+   * the limit hashes to 0, because the part that was read depends on the order.
+   */
   #ofObject(object: object): number {
     let hash = 6;
     for (const key in object) {
@@ -138,7 +154,7 @@ export class ResultHash {
     return hash;
   }
 
-  /** As for an object. */
+  /** Hashes a Map or a Set regardless of its order, as `#ofObject` does for an object. */
   #ofCollection(items: Iterable<unknown>): number {
     let hash = 7;
     for (const item of items) {

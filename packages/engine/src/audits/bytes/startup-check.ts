@@ -1,7 +1,7 @@
 /**
- * The startup check of the machines on bytes that have a `stateHash` or a database. A replica that has started asks for a round at once.
- * Meanwhile it gets no vote, and its node is not ready. Where no comparison is possible, the startup check
- * ends without one.
+ * The startup check, which compares a replica with the voters as soon as it has started. It covers the plain
+ * `StateMachine`s that have a `stateHash` or a database. Until the check ends, the replica gets no vote, and its node
+ * is not ready. If no comparison is possible, the check ends without one.
  */
 
 import { votersOf } from '@gaios/core';
@@ -15,7 +15,10 @@ import { isHintOnly } from './aspects.ts';
 import { throwingLine, type StateRounds } from './state-rounds.ts';
 import type { AuditParts } from '../types.ts';
 
-/** How long the voters have for their reports, in limits of one hash. A voter that takes no hash sends no report. */
+/**
+ * How long the check waits for the voters' reports, as a multiple of the time limit of one hash. It must not wait for
+ * ever, since a voter that takes no hash sends no report.
+ */
 const ANSWER_LIMITS = 4;
 
 interface Comparers {
@@ -52,12 +55,16 @@ export class StartupCheck {
     return isMajority(this.#judges.length, this.#voters);
   }
 
-  /** Whether no automatic checkpoint may be made yet, since the code that would write it has yet to be tried. */
+  /**
+   * Whether automatic checkpoints have to wait, because the code that would write them has not passed the startup check
+   * yet.
+   */
   get holdsCheckpoints(): boolean {
     const { group, clock } = this.#parts;
     if (this.#forks.checkEndedAt < Infinity || this.#machines.withStateHash.length === 0) return false;
     if (this.#hasBegun || this.isPending || !group.hasReplayed) return true;
-    // The replica may have yet to reach the voters. But one that catches up for long must not keep its whole log.
+    // Wait a little longer, since the replica may not have reached the voters yet. The wait is limited, so that a
+    // replica that takes long to catch up does not have to keep its whole log.
     return clock.monotonicMs() < (this.#heldSinceMs ??= clock.monotonicMs()) + PATIENCE_MS;
   }
 
@@ -66,7 +73,8 @@ export class StartupCheck {
     const fork = this.#forks.failedCheck;
     const [throwing] = this.#throwing;
     if (fork !== undefined || throwing === undefined) return fork?.text;
-    // If most voters have that fault, as after a restart of the whole cluster, no node would be ready.
+    // A throwing hash fails the check only if a majority of the voters are free of that fault. Otherwise, as after a
+    // restart of the whole cluster, no node would be ready.
     const { liveness, self } = this.#parts;
     const sound = this.#voters.filter(
       (nodeId) => nodeId !== self.nodeId && liveness.heartbeatOf(nodeId)?.failedChecks === undefined,
@@ -74,7 +82,10 @@ export class StartupCheck {
     return isMajority(sound.length, this.#voters) ? throwingLine(throwing.inWords) : undefined;
   }
 
-  /** Call when the replica has executed something, or may have found its leader. */
+  /**
+   * Begins the check once the replica is ready for it. Call it when the replica has executed something, or may have
+   * found its leader.
+   */
   review(): void {
     const { group, hashTurns, self } = this.#parts;
     if (this.#hasBegun || !group.hasReplayed || group.lacksState || !this.#mayPropose) return;
@@ -90,16 +101,18 @@ export class StartupCheck {
     this.#setThrowing([]);
   }
 
-  /** Never rejects. */
+  /** Asks for a round, waits for the voters' reports, and ends the check. Never rejects. */
   async #run(hasTime: boolean): Promise<void> {
     const { group, clock } = this.#parts;
     const limitMs = ANSWER_LIMITS * this.#rounds.limitMs;
-    // Only a comparison can show that a restart has mended a fork.
+    // A replica with a known fork is checked even if the node's time for checks is used up. Only a comparison can show
+    // that the restart has fixed the fork.
     const isWanted = (): boolean => this.isPending && (hasTime || this.#forks.isForked);
-    // This node may have yet to reach a voter, or a voter may be in its first hash.
+    // Wait until this node may take its first hash. It may not have reached a voter yet, or another voter may be busy
+    // with its own first hash.
     await waitUntil(clock, () => !isWanted() || group.leads || this.#rounds.mayTry, limitMs);
     const ask = async (): Promise<number | undefined> => (isWanted() ? this.#ask() : undefined);
-    // A change of the leader may lose a value.
+    // Ask up to twice, because a change of leader may lose the first proposal.
     const instanceId = (await ask()) ?? (await ask());
     const isOver = (): boolean => instanceId === undefined || !this.isPending || this.#isAnswered(instanceId);
     await waitUntil(clock, isOver, limitMs);
@@ -121,7 +134,10 @@ export class StartupCheck {
     return votersOf(this.#parts.group.view.configuration);
   }
 
-  /** Resolves with the instance of the round, if there is one. Each round hashes the rows of a small database. */
+  /**
+   * Asks for a round, and resolves with its instance, if it has begun. If there is no `stateHash` to ask for, an
+   * ordinary round is enough, since each round hashes the rows of a small database.
+   */
   async #ask(): Promise<number | undefined> {
     const instanceId = await this.#rounds.askAtOnce();
     if (instanceId !== undefined || !this.#hasRows) return instanceId;

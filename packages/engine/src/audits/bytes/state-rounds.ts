@@ -1,7 +1,8 @@
 /**
- * The rounds in which machines on bytes are compared by their `stateHash`. The group waits for such a hash, and
- * nobody has asked for it, so it must be short. Gaios cannot tell what a hash costs before it has taken one. So the first
- * hash is taken by one follower alone, which the group can do without, and the time that a hash has taken decides when the next is due.
+ * Schedules the rounds in which plain `StateMachine`s are compared by their `stateHash`. The group pauses while it is
+ * hashed, and no user has asked for that, so the hash must be quick. Gaios cannot know what a hash costs before it has
+ * taken one. So the first hash is a trial by one follower alone, which the group can do without. After that, the time
+ * that a hash has taken decides when the next one is due.
  */
 
 import { votersOf } from '@gaios/core';
@@ -18,16 +19,25 @@ import type { AuditedCheckpoints, AuditParts } from '../types.ts';
 const INTERVALS = 6;
 /** The hashes of all groups together get about one part in this many of a node's time. */
 const REST_FACTOR = 100;
-/** How much longer the last follower waits, so that it is usually the leader who asks, and followers never ask together. */
+/**
+ * The longest extra wait of a follower, as a share of the normal wait. Followers wait longer according to their rank,
+ * so that usually the leader asks for the round, and two followers never ask at once.
+ */
 const FOLLOWER_DELAY = 0.5;
 /** A hash may hold up the group for this share of the timeout of a call or of an election, whichever is shorter. */
 const PAUSE_SHARE = 0.25;
-/** A machine is left out once its slow hashes in a row have taken this many times the limit. One may have met a pause of the process. */
+/**
+ * A machine is left out of these rounds once its consecutive slow hashes have together taken more than this many times
+ * the limit. A single slow hash may be due to a pause of the process.
+ */
 const LIMITS_MAX = 2;
-/** A single node takes its first hash only if its last checkpoint is this small. Without a checkpoint, its log must be this short. */
+/**
+ * The limits under which the only node of a group tries its first hash: the size of its last checkpoint or, without a
+ * checkpoint, the length of its log.
+ */
 const SMALL = { bytes: 16 << 20, instances: 100_000 };
 
-/** The same text for each group, so that the status has it once. */
+/** The warning about a slow hash. It does not name the group, so that the status shows it only once for all groups. */
 const slowLine = (machine: string): string =>
   `stateHash of ${machine} holds up its group for too long, so this node compares it only if the results differ: ` +
   'make the hash faster, and let it work in slices, or compare the replicas with `gaios checkpoint create`';
@@ -48,7 +58,7 @@ export class StateRounds implements Due, Asker {
   readonly #hashedAt = new Map<number, number>();
   /** The smIds of the machines that this process has hashed within the limit. */
   readonly #quick = new Set<number>();
-  /** How many times the limit the last slow hashes in a row have taken, by smId. */
+  /** By smId: the total time of the latest consecutive slow hashes, as a multiple of the limit. */
   readonly #limitsTaken = new Map<number, number>();
   #roundAt = 0;
   #hashedMs = -Infinity;
@@ -61,13 +71,16 @@ export class StateRounds implements Due, Asker {
     this.#forks = forks;
   }
 
-  /** Further instances were executed. */
+  /** Schedules the next round if a state has changed. Called when further instances were executed. */
   progressed(): void {
     if (this.heapIndex >= 0 || this.#machines.withStateHash.length === 0) return;
     if (this.#step === 'idle' && this.#mayAsk) this.#wait(1);
   }
 
-  /** A checkpoint has replaced the states, or a peer may have started with another state. */
+  /**
+   * Has all states hashed again. Call it when a checkpoint has replaced the states, or when a peer may have started
+   * with another state.
+   */
   compareAgain(): void {
     this.#hashedAt.clear();
     this.progressed();
@@ -111,7 +124,8 @@ export class StateRounds implements Due, Asker {
     const { liveness } = this.#parts;
     const { slow } = liveness.hashes;
     const said = this.#members.flatMap(({ nodeId }) => liveness.heartbeatOf(nodeId)?.slowHashes ?? []);
-    // This node passes that on to the next one of a rollout, until a hash of its own is quick.
+    // Adopt the peers' reports of slow hashes. This node repeats them in its heartbeats, for the next node of a
+    // rollout, until its own hash of that machine proves quick.
     for (const smId of this.smIds) if (said.includes(smId)) slow.add(smId);
     const untried = this.smIds.filter((smId) => !this.#quick.has(smId) && !slow.has(smId));
     if (untried.length > 0 && this.mayTry) await this.#try(untried, { isUrgent: true });
@@ -121,7 +135,10 @@ export class StateRounds implements Due, Asker {
     return typeof end === 'number' ? end : undefined;
   }
 
-  /** Has this node alone take its first hash. The peers hear of that while the value is being chosen, and leave theirs for later. */
+  /**
+   * Proposes a trial, in which only this node takes its first hash of these machines. While the value is being chosen,
+   * the heartbeats tell the peers of the trial, so that they postpone their own.
+   */
   async #try(smIds: readonly number[], more: Pick<Compare, 'isUrgent'> = {}): Promise<void> {
     const { self, liveness } = this.#parts;
     liveness.hashes.countFirst(1);
@@ -129,7 +146,9 @@ export class StateRounds implements Due, Asker {
     liveness.hashes.countFirst(-1);
   }
 
-  /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */
+  /**
+   * Takes the hashes that a `compare` value asks of this node. Returns undefined if it asks for none. Never rejects.
+   */
   hash({ states, trial, isUrgent = false }: Compare, instanceId: number): Promise<HashRow[]> | undefined {
     if (states !== undefined) return this.#hashForRound(states, instanceId, isUrgent);
     if (trial?.nodeId !== this.#parts.self.nodeId || !this.#mayTryNow) return undefined;
@@ -137,11 +156,13 @@ export class StateRounds implements Due, Asker {
   }
 
   async #hashForRound(smIds: readonly number[], instanceId: number, isUrgent: boolean): Promise<HashRow[]> {
-    // Hashes must be of the same place in the log, and there may be operations between two values of one instance.
+    // Hash only for the first such value of an instance. All hashes must be taken at the same place in the log, and
+    // there may be operations between two values of one instance.
     if (instanceId === this.#roundAt) return [];
     this.#roundAt = instanceId;
     const { clock, deadlines, hashTurns } = this.#parts;
-    // A replica that catches up passes many rounds at once.
+    // Skip a round that comes too soon after the last hash, unless it is urgent. A replica that catches up passes many
+    // rounds at once.
     const hasRested = clock.monotonicMs() >= this.#hashedMs + this.#restMs / 2;
     const machines = hasRested || isUrgent ? this.#hashable(smIds, instanceId, isUrgent) : [];
     for (const { smId } of machines) this.#hashedAt.set(smId, instanceId);
@@ -150,14 +171,16 @@ export class StateRounds implements Due, Asker {
     if (this.#step !== 'asks' && this.#step !== 'stopped') this.#step = 'idle';
     deadlines.remove(this);
     hashTurns.remove(this);
-    // They are taken within an instance, and so are unlike those that a checkpoint asks for.
+    // Give the rows a scheme of their own. These hashes are taken in the middle of an instance, so they cannot be
+    // compared with those that a checkpoint asks for.
     return rows.map(([smId, aspect, scheme, hash]) => [smId, aspect, `${scheme}/periodic`, hash]);
   }
 
   #hashable(smIds: readonly number[], instanceId: number, isUrgent: boolean): ComparedMachine[] {
     const { group, hashTurns } = this.#parts;
     if (hashTurns.hasJustSpent(this.limitMs * (isUrgent ? CHECK_LIMITS : 1))) return [];
-    // A machine with a state of its own may be ahead of the log.
+    // Leave out a machine whose own store already contains later instances, since its state is ahead of this place in
+    // the log.
     return this.#compared.filter(
       ({ smId }) => smIds.includes(smId) && !group.executor.contains(smId, instanceId - 1),
     );
@@ -188,7 +211,7 @@ export class StateRounds implements Due, Asker {
     if (limits > LIMITS_MAX) hashTurns.leftOut.add(smId);
     if (hashTurns.leftOut.has(smId)) liveness.hashes.slow.add(smId);
     else if (limits <= 1) liveness.hashes.slow.delete(smId);
-    // The rows of a large database are compared in its checkpoints.
+    // Warn of a slow hash, except for a database. The rows of a large database are compared in its checkpoints instead.
     if (inARow > LIMITS_MAX && !machine.hashesCheckpoints)
       telemetry.log('warn', slowLine(machine.inWords), { groupIdx: group.groupIdx, smId, limitMs });
     if (machine.hashFailure === undefined) this.onHashed(machine);
@@ -220,7 +243,10 @@ export class StateRounds implements Due, Asker {
     );
   }
 
-  /** The machines that have had an operation, and are not left out. */
+  /**
+   * The ids of the machines that these rounds compare: those that have executed an operation, and are not left out as
+   * too slow.
+   */
   get smIds(): number[] {
     const { executor } = this.#parts.group;
     return this.#compared
@@ -228,9 +254,13 @@ export class StateRounds implements Due, Asker {
       .filter((smId) => executor.lastOperationOf(smId) !== undefined);
   }
 
-  /** The machines with a state that this process has not hashed. That includes the state with which it has started. */
+  /**
+   * The ids of the machines whose present state this process has not hashed. That includes the state with which the
+   * process started.
+   */
   get #changed(): number[] {
-    // The hash may have needed something that the program has set up since, and only a round makes this node ready.
+    // After a failed startup check, all machines count as changed, since only a new round can make this node ready. The
+    // hash may succeed now, if it needed something that the program has set up since.
     const { executor, groupIdx } = this.#parts.group;
     const throws = this.#parts.liveness.hashes.throwing.has(groupIdx);
     if (throws || this.#forks.failedCheck !== undefined) return this.smIds;
@@ -251,19 +281,26 @@ export class StateRounds implements Due, Asker {
     return this.#changed.length > 0 && this.#parts.group.refusal(true) === undefined;
   }
 
-  /** The machines whose present state no round has, and whose hash is known to be quick. */
+  /** The ids of the machines whose present state no round has hashed, and whose hash is known to be quick. */
   get unrecorded(): number[] {
     return this.#changed.filter((smId) => this.#quick.has(smId));
   }
 
-  /** A single node records hashes for its next replay (replay-check.ts). It has no follower to try them, so its state must be small. */
+  /**
+   * Whether this node may take a first hash now. The only node of a group also hashes, to check its next replay
+   * (replay-check.ts). It has no follower that could run the trial, so it does that only if its state is small.
+   */
   get #mayTryNow(): boolean {
     if (this.#members.length > 1) return this.mayTry;
     const bytes = this.checkpoints?.newestBytes ?? 0;
     return bytes > 0 ? bytes <= SMALL.bytes : this.#parts.group.view.chosenUpTo <= SMALL.instances;
   }
 
-  /** The first hash may block this process. So it waits while the group needs this voter because another one is down, or in its own first hash. */
+  /**
+   * Whether the group can do without this node while it takes a first hash, which may block the process. That is false
+   * for the leader. It is also false if the group needs this voter, because others are down or busy with their own
+   * first hash.
+   */
   get mayTry(): boolean {
     const { group, self, liveness } = this.#parts;
     const voters = votersOf(group.membership.machine.configuration);

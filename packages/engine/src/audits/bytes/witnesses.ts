@@ -1,13 +1,17 @@
 /**
- * What tells a fork from results that are meant to differ, in a machine without a hash. A result may name its node, its zone or
- * its process, so results that differ need one of these witnesses, or the files of a checkpoint, before a replica stops.
+ * The witnesses that tell a fork from results that are meant to differ, for a machine without a state hash. A correct
+ * result may contain its node's id, zone or process id. So before differing results stop a replica, one of these
+ * witnesses must confirm the fork, or else the files of a checkpoint.
  */
 
 import type { HashRow } from '../comparison-values.ts';
 import type { Round, RowVerdict } from '../round.ts';
 import { FIELD, FORM, isOfField, NUMBERS } from './aspects.ts';
 
-/** What the fields say that have changed here and on a majority (field-hashes.ts). `verdicts`: those of one machine. */
+/**
+ * Judges one machine by its changed fields (field-hashes.ts), given that machine's verdicts. Returns `outvoted` if a
+ * majority has another number or object in some field, `equal` if all compared fields agree, and otherwise undefined.
+ */
 export const verdictOfFields = (verdicts: readonly RowVerdict[]): 'equal' | 'outvoted' | undefined => {
   const fields = verdicts.filter(({ aspect, kind }) => isOfField(aspect) && kind !== 'unknown');
   if (fields.some(({ aspect, kind }) => aspect.startsWith(FIELD) && kind === 'outvoted')) return 'outvoted';
@@ -18,13 +22,17 @@ const numbersIn = (rows: readonly HashRow[], smId: number): number[] =>
   (rows.find((row) => row[0] === smId && row[1] === NUMBERS)?.[3] ?? '').split('/').map(Number);
 
 /**
- * The witness for a state that cannot be read. A number that names a node is the same in each result, so the sums of the hashes
- * of two replicas' numbers are apart by the same amount for each result. After a fork, that amount changes from round to round.
+ * The witness for a machine whose fields cannot be read. It compares the sums of the hashes of the numbers in two
+ * replicas' results. A number that only identifies a node is the same in each result, so the two sums then differ by a
+ * fixed amount per result. After a fork, that amount changes from round to round.
  */
 export class NumberDrift {
   #first: { readonly apart: number; readonly count: number } | undefined;
 
-  /** Whether the results have the majority's form, and their numbers differ in another way than in an earlier round. */
+  /**
+   * Whether this round shows a fork: the results have the majority's form, but their numbers differ by another amount
+   * per result than in the first round that differed.
+   */
   shows(round: Round, verdicts: readonly RowVerdict[]): boolean {
     const [numbers, form] = [NUMBERS, FORM].map((name) => verdicts.find(({ aspect }) => aspect === name));
     if (numbers?.kind !== 'outvoted' || form?.kind !== 'agreed') return false;

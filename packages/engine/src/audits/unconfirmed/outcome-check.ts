@@ -1,6 +1,7 @@
 /**
- * Checks the replay of one typed machine where the log cannot: after the last round that has confirmed its state. A process
- * that is killed makes no last round, and the next one may have an edited class.
+ * Checks the replay of one typed machine for the entries after the last round that confirmed its state, for which the
+ * log has no hashes. Such entries exist when a process was killed and so made no last round. The next process may have
+ * an edited class.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -13,7 +14,10 @@ interface CheckParts {
   readonly name: string;
   /** Entries up to this instance are replayed, and so are checked but not recorded. */
   readonly replayTo: number;
-  /** The outcomes of a replica that differs must not bind the code that mends it. */
+  /**
+   * Whether the replica has a fork. Its outcomes are then not recorded, since the code that fixes the fork must not be
+   * held to them.
+   */
   readonly isForked: () => boolean;
 }
 
@@ -27,7 +31,11 @@ export class OutcomeCheck {
     this.#parts = parts;
   }
 
-  /** Call before the entry takes effect. `hash` is not 0. @throws GaiosError REPLICA_DIFFERS, which stalls the replica */
+  /**
+   * Compares an entry's outcome with the one that an earlier process recorded, or records it if it is new. Call it
+   * before the entry takes effect. `hash` must not be 0.
+   * @throws GaiosError REPLICA_DIFFERS, which stalls the replica
+   */
   executed(outcome: EntryOutcome): void {
     const { file, groupIdx, smId, name, replayTo, isForked } = this.#parts;
     const { instanceId } = outcome;
@@ -41,7 +49,10 @@ export class OutcomeCheck {
     file.add(groupIdx, smId, outcome);
   }
 
-  /** The entries up to this instance need no check any more. By default, that holds for all of them. */
+  /**
+   * Drops the records up to this instance, since their entries need no check any more. By default, it drops all
+   * records.
+   */
   drop(upTo = ALL): void {
     const { file, groupIdx, smId } = this.#parts;
     const earlier = this.#outcomes;

@@ -5,26 +5,35 @@
 
 import zlib from 'node:zlib';
 
-/** Its methods are synchronous, since a record must be written before anybody learns the outcome. They do not throw. */
+/**
+ * Access to the file. The methods are synchronous, since a record must be written before anybody learns the outcome.
+ * They do not throw.
+ */
 export interface OutcomeFilePort {
-  /** Empty if there is no file. */
+  /** Returns the whole file, or no bytes if there is no file. */
   read(): Uint8Array;
   write(bytes: Uint8Array, position: number): void;
 }
 
-/** `nonce` tells the entry from others of its instance, and from those of another history. */
+/**
+ * The hash of one entry's outcome. `nonce` tells the entry apart from other entries of its instance, and from entries
+ * of another history.
+ */
 export interface EntryOutcome {
   readonly instanceId: number;
   readonly nonce: number;
   readonly hash: number;
 }
 
-/** The places of a record's fields, which are little-endian. A record whose `hash` is `DROP` drops earlier ones. */
+/**
+ * The offsets of a record's fields, which are little-endian. A record whose `hash` is `DROP` cancels its machine's
+ * earlier records up to its instance.
+ */
 const AT = { checksum: 0, groupIdx: 4, smId: 8, nonce: 12, hash: 16, instanceId: 20, number: 26 };
 const RECORD_BYTES = 32;
 const RECORDS_MAX = 2 ** 17;
 const DROP = 0;
-/** Stands for all instances. */
+/** An instance id above all real ones, with which `drop` covers all instances. */
 export const ALL = 2 ** 48 - 1;
 
 const keyOf = (high: number, low: number): string => `${high}/${low}`;
@@ -34,17 +43,26 @@ export class OutcomeFile {
   readonly #seed: number;
   readonly #record = Buffer.alloc(RECORD_BYTES);
   readonly #fields = this.#record.subarray(AT.groupIdx);
-  /** What earlier processes have left, by group and machine, and then by instance and nonce. Read on first use. */
+  /**
+   * The records that earlier processes have left, by group and machine, and then by instance and nonce. They are read
+   * on first use.
+   */
   #earlier: Map<string, Map<string, EntryOutcome>> | undefined;
   #next = 0;
 
-  /** Only records of the same `writer` count. It names the disk, and the version of Gaios, whose hashes may change. */
+  /**
+   * Only records with the same `writer` are read back. `writer` names the disk and the version of Gaios, since hashes
+   * may change between versions.
+   */
   constructor(port: OutcomeFilePort, writer: string) {
     this.#port = port;
     this.#seed = zlib.crc32(writer);
   }
 
-  /** Hands over what earlier processes have left of a machine. Call it before anything is written for that machine. */
+  /**
+   * Returns the records that earlier processes have left for a machine, and removes them from memory. Call it before
+   * anything is written for that machine.
+   */
   take(groupIdx: number, smId: number): Map<string, EntryOutcome> {
     const earlier = (this.#earlier ??= this.#read());
     const outcomes = earlier.get(keyOf(groupIdx, smId)) ?? new Map<string, EntryOutcome>();
@@ -64,7 +82,7 @@ export class OutcomeFile {
     this.#port.write(record, (this.#next++ % RECORDS_MAX) * RECORD_BYTES);
   }
 
-  /** Later processes are not to check the machine's entries up to this instance. */
+  /** Writes a record which tells later processes not to check the machine's entries up to this instance. */
   drop(groupIdx: number, smId: number, upTo: number): void {
     this.add(groupIdx, smId, { instanceId: upTo, nonce: 0, hash: DROP });
   }
