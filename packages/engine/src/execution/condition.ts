@@ -16,40 +16,54 @@
  */
 
 export interface Condition {
-  /** `trusted`, `unchecked` and `differing` serve. The others execute and answer nothing. */
+  /**
+   * A replica that is `trusted`, `unchecked` or `differing` serves calls. In the other conditions, it executes nothing
+   * and answers nothing.
+   */
   readonly kind: 'trusted' | 'unchecked' | 'differing' | 'damaged' | 'loading' | 'waiting';
-  /** A majority has another state. */
+  /** Whether a comparison has shown that a majority of the replicas has a different state than this one. */
   readonly isOutvoted: boolean;
-  /** The only node whose checkpoints are taken, because the operator has chosen it. 0: any node. */
+  /**
+   * The node whose state the operator has chosen. This replica then accepts checkpoints only from that node. 0 means
+   * that any node may send one.
+   */
   readonly source: number;
   /**
-   * What this node's own disk is good for.
+   * How far the state on this node's own disk can be trusted.
    *
-   * - `sound`: a restart may begin with it.
-   * - `suspect`: it may hold the state in which this replica differs. The operator can overrule that.
-   * - `unloaded`: it is suspect, and the start has left the machines empty for that reason.
-   * - `lost`: damage has cost the replica its state, and it has not got that back.
+   * - `sound`: a restart may load the state from the disk.
+   * - `suspect`: the disk may hold the state that differs from the other replicas. The operator can overrule that.
+   * - `unloaded`: the disk is suspect, and for that reason the node did not load the machines when it started.
+   * - `lost`: the replica has lost its state through damage, and has not got the state back yet.
    */
   readonly disk: 'sound' | 'suspect' | 'unloaded' | 'lost';
 }
 
 export type ConditionEvent =
-  /** A comparison has found that a majority has another state, or that this is no longer so. */
+  /**
+   * A comparison of the replicas has ended. `isOutvoted` says whether a majority has a different state than this one.
+   */
   | { readonly kind: 'compared'; readonly isOutvoted: boolean }
   /** An error or a checkpoint suggests that a machine's files are damaged. */
   | { readonly kind: 'sign' }
   | { readonly kind: 'examined'; readonly isDamaged: boolean }
-  /** The damaged machine has its state back, or cannot get it from this disk. */
+  /** The rebuild of a damaged machine from this node's own disk has ended, with or without success. */
   | { readonly kind: 'rebuilt'; readonly succeeded: boolean }
-  /** Execution stops. `disk` can only get worse by this. */
+  /**
+   * Execution stops, and the condition becomes `next`. The event's `disk` applies only if it is worse than the present
+   * value.
+   */
   | { readonly kind: 'stop'; readonly next: 'loading' | 'waiting'; readonly disk: Condition['disk'] }
-  /** The operator has chosen the state of that node. */
+  /** The operator has decided that this replica must load the state of the node `source`. */
   | { readonly kind: 'reload'; readonly source: number }
   /** The operator has chosen the state of this node. */
   | { readonly kind: 'keep' }
-  /** The reason for which a replica with a sound disk was to load another state is gone. */
+  /** A replica with a sound disk was waiting to load another node's state, and the reason for that has gone away. */
   | { readonly kind: 'resume' }
-  /** The machines have loaded a checkpoint. `isLater`: it is later than all that is suspect on the disk. */
+  /**
+   * The machines have loaded a checkpoint. `isLater` says that the checkpoint is newer than all suspect state on the
+   * disk.
+   */
   | { readonly kind: 'restored'; readonly isLater: boolean };
 
 export const TRUSTED: Condition = { kind: 'trusted', isOutvoted: false, source: 0, disk: 'sound' };
@@ -64,7 +78,10 @@ const serving = (now: Condition): Condition => ({ ...now, kind: now.isOutvoted ?
 export const serves = ({ kind }: Condition): boolean =>
   kind === 'trusted' || kind === 'unchecked' || kind === 'differing';
 
-/** Whether the checkpoints of this node may be wrong in a way that no examination would show. */
+/**
+ * Whether this node's checkpoints may hold a state that differs from the other replicas. A check of the files for
+ * damage would not reveal that.
+ */
 export const isSuspect = ({ isOutvoted, disk }: Condition): boolean =>
   isOutvoted || disk === 'suspect' || disk === 'unloaded';
 
@@ -91,14 +108,16 @@ const TRANSITIONS: Transitions = {
   },
   stop: (now, event) => {
     const disk = worse(now.disk, event.disk);
-    // No operator can give a replica its lost state back.
+    // A replica that has lost its state always goes to `loading`, since waiting for an operator cannot bring the state
+    // back.
     return { ...now, kind: disk === 'lost' ? 'loading' : event.next, disk };
   },
   reload: (now, { source }) => ({ ...now, kind: 'loading', source, disk: worse(now.disk, 'suspect') }),
   keep: (now) => (now.disk === 'lost' ? now : TRUSTED),
   resume: (now) => (now.kind === 'loading' && now.disk === 'sound' ? serving(now) : now),
   restored: (now, { isLater }) => {
-    // A replica that waits may load a checkpoint so that it can vote. The cause of its wait is still there.
+    // A replica in `waiting` stays there. It may load a checkpoint so that it can vote, but that does not remove the
+    // cause of its wait.
     const waits = now.kind === 'waiting';
     if (!isLater && now.disk !== 'sound')
       return { ...now, kind: waits ? 'waiting' : 'loading', disk: 'suspect' };
@@ -107,13 +126,16 @@ const TRANSITIONS: Transitions = {
   },
 };
 
-/** An event that does not apply to the condition changes nothing. */
+/** Returns the condition after an event. An event that does not apply to the present condition changes nothing. */
 export const conditionAfter = (now: Condition, event: ConditionEvent): Condition =>
   (TRANSITIONS[event.kind] as (now: Condition, event: ConditionEvent) => Condition)(now, event);
 
 export type WayOut = 'choose a state' | 'restore a backup';
 
-/** What the operator has to do if no other node helps, the mildest first. Empty: the replica needs nobody. */
+/**
+ * Returns what the operator can do if no other node sends its state, the least drastic step first. An empty list means
+ * that the replica needs no operator.
+ */
 export const waysOut = ({ kind, source, disk }: Condition): readonly WayOut[] => {
   if (kind !== 'loading' && kind !== 'waiting') return [];
   if (disk !== 'lost') return ['choose a state'];

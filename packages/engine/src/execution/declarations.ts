@@ -1,7 +1,8 @@
 /**
- * What a group's log has fixed about its machines on bytes: the `static version` in force, the steps of `migrations` and, in group 0, the `static groups`
- * (docs/internals/machines.md, "Versions of a StateMachine"). The version of the membership machine is the cluster version. An entry
- * takes effect at the end of its instance.
+ * Declarations are what a group's log has recorded about each of its `StateMachine`s: the `static version` in force,
+ * the steps of `migrations` and, in group 0, the `static groups` (docs/internals/machines.md, "Versions of a
+ * StateMachine"). This file encodes the log entries that declare these values, and applies them. An entry takes effect
+ * at the end of its instance. The version of the membership machine serves as the cluster version.
  */
 
 import type { ProposalRequest } from '@gaios/core';
@@ -22,15 +23,18 @@ export { VERSIONS_SM_ID };
 export interface Declaration {
   readonly smId: number;
   readonly version: number;
-  /** 0: no number is recorded. */
+  /** The number of groups over which the machine spreads its keys (`static groups`), or 0 if the log records none. */
   readonly groups: number;
-  /** Of a `SqliteStateMachine`, as in `DeclaredSteps`. Absent: 0. */
+  /**
+   * The three fields below count the migration steps of a `SqliteStateMachine`, and `DeclaredSteps` explains them. An
+   * absent field means 0.
+   */
   readonly versionSteps?: number | undefined;
   readonly steps?: number | undefined;
   readonly checkedSteps?: number | undefined;
 }
 
-/** Sorted by `smId`. The list is replaced, and never changed. */
+/** The declarations of all machines, sorted by `smId`. A change makes a new list, and never modifies the old one. */
 export type Declarations = readonly Declaration[];
 
 /** A machine whose code does not fit its declaration. */
@@ -57,7 +61,10 @@ export const versionEntry = (smId: number, version: number, versionSteps = 0): P
   payload: encode({ smId, version, ...(versionSteps > 0 && { versionSteps }) }),
 });
 
-/** Raises the number of steps, if it is still `from`. Earlier releases take it for an entry of version 1, which changes nothing. */
+/**
+ * Makes the log entry that raises a machine's number of migration steps. The entry applies only if that number is still
+ * `from`. Earlier releases of Gaios read it as a declaration of version 1, which changes nothing.
+ */
 export const stepsEntry = (
   smId: number,
   change: { from: number; steps: number; checkedSteps?: number },
@@ -66,7 +73,10 @@ export const stepsEntry = (
   payload: encode({ smId, ...change }),
 });
 
-/** This entry changes no execution. So it is a value of the audits, which earlier releases pass over. */
+/**
+ * Makes the log entry that records a machine's `static groups`. The entry does not affect execution, so it is addressed
+ * to the audit machine, where earlier releases of Gaios ignore it.
+ */
 export const groupsEntry = (smId: number, groups: number): ProposalRequest => ({
   smId: AUDIT_SM_ID,
   payload: encode({ kind: 'groups', smId, groups }),
@@ -74,7 +84,10 @@ export const groupsEntry = (smId: number, groups: number): ProposalRequest => ({
 
 const GROUPS_PREFIX = encode({ kind: 'groups' }).subarray(0, -1);
 
-/** The declarations after a proposal. A version never goes down, and the first number of groups stays. */
+/**
+ * Applies a proposal to the declarations, and returns the new list. A version never goes down, and the number of groups
+ * never changes once it is recorded.
+ */
 export const declarationsAfter = (
   before: Declarations,
   { smId: to, payload }: ProposalRequest,
@@ -92,7 +105,10 @@ export const declarationsAfter = (
   return [...before.filter((each) => each.smId !== smId), after].toSorted((a, b) => a.smId - b.smId);
 };
 
-/** All replicas pass over an invalid entry. */
+/**
+ * Decodes the declaration in a log entry. Returns undefined if the entry is invalid, so that all replicas ignore it
+ * alike.
+ */
 const declaredBy = (payload: Uint8Array): (Declaration & { readonly from?: unknown }) | undefined => {
   try {
     const said = { ...UNDECLARED, ...(decode(payload) as object) };
@@ -121,21 +137,25 @@ export const decodeDeclarations = (bytes: Uint8Array): Declarations => {
     const declarations = decode(bytes) as Declarations;
     if (declarations.every(isDeclaration)) return declarations;
   } catch {
-    // It is no list of objects.
+    // The bytes are not a list of objects. The error below reports that.
   }
   throw new GaiosError('STORAGE_DAMAGED', 'the versions of the machines in this checkpoint are invalid');
 };
 
 /**
- * The encoded declarations for a cluster that is restored. All its replicas begin with one checkpoint, so the steps that they run
- * when they load it are at one place of the log.
+ * Removes the numbers of migration steps from encoded declarations, for a cluster that is restored from a backup. All
+ * its replicas begin with the same checkpoint. So the steps that they run when they load it happen at the same place in
+ * the log.
  */
 export const withoutSteps = (bytes: Uint8Array): Uint8Array =>
   encodeDeclarations(
     decodeDeclarations(bytes).map((each) => ({ ...each, steps: undefined, checkedSteps: undefined })),
   );
 
-/** Why this code must neither execute nor load what belongs to the version in force. */
+/**
+ * Returns an error if the machine's code is older than the version in force, and otherwise undefined. Code that is too
+ * old must neither execute that version's operations nor load its checkpoints.
+ */
 export const whyTooOld = (
   machine: StateMachine,
   inForce: number,
@@ -159,7 +179,10 @@ const whyOtherGroups = (machine: StateMachine, registered: number): GaiosError |
   return new GaiosError('GROUP_COUNT_DIFFERS', detail, { facts: { smId, groups, registered } });
 };
 
-/** The first machine whose code does not fit. A machine that is missing stalls its group only at its next operation. */
+/**
+ * Returns the first machine whose code does not fit its declaration. A machine that this node does not have is no
+ * mismatch: it stalls its group only when an operation for it comes up.
+ */
 export const mismatchOf = (
   declarations: Declarations,
   machines: { get(smId: number): StateMachine | undefined },

@@ -30,24 +30,27 @@ export class Installations {
   }
 
   /**
-   * Loads the checkpoint with which the group starts, before anything is executed. The log on disk continues behind
-   * this checkpoint. Nothing is executed while the checkpoint is looked for. Machines that already contain more do not
-   * load it. Resolves when execution continues, or when the group has stopped.
+   * Loads the checkpoint with which the group starts. The log on disk continues after this checkpoint. If `checkpoint`
+   * is a promise, nothing is executed until it resolves. A machine whose own state is already newer does not load the
+   * checkpoint. The result resolves when execution continues, or when the group has stopped.
    */
   begin(checkpoint: LocalCheckpoint | Promise<LocalCheckpoint | undefined>): Promise<void> {
     this.#prepared = Promise.allSettled([this.#prepared, checkpoint]).then(() => undefined);
     return this.#group.executor.restore(checkpoint);
   }
 
-  /** Resolves when the promises that `begin` got have settled. The work behind them may use the machines. */
+  /**
+   * Resolves when the promises that were passed to `begin` have settled. Until then, the search for a checkpoint may
+   * still use the machines.
+   */
   whenPrepared(): Promise<unknown> {
     return this.#prepared;
   }
 
   /**
    * Installs a checkpoint in a running group, whose replica goes on voting meanwhile. Resolves when execution continues
-   * behind the checkpoint. If the verdict is not `installed`, nothing was changed. Also changes nothing if it rejects,
-   * with STORAGE_DAMAGED or STORAGE_NEWER_FORMAT.
+   * after the checkpoint. Nothing is changed if the verdict is not `installed`, or if the call rejects with
+   * STORAGE_DAMAGED or STORAGE_NEWER_FORMAT.
    */
   async install(checkpoint: LocalCheckpoint): Promise<InstallVerdict> {
     const { verdict, finished } = this.start(checkpoint);
@@ -71,14 +74,17 @@ export class Installations {
     return { verdict, finished: this.#group.executor.restore({ ...checkpoint, ready }) };
   }
 
-  /** The log on disk records that a checkpoint covers everything up to this instance. */
+  /**
+   * Lets the waiting installations up to this instance go on. Call it when the log on disk records that a checkpoint
+   * covers everything up to the instance.
+   */
   durable(instanceId: number): void {
     const due = this.#waiting.filter((each) => each.instanceId <= instanceId);
     this.#waiting = this.#waiting.filter((each) => each.instanceId > instanceId);
     for (const { resolve } of due) resolve();
   }
 
-  /** Nothing becomes durable any more. Releases everybody who waits for it. */
+  /** Releases all installations that wait for `durable`, since the group has stopped and will write nothing more. */
   stop(): void {
     this.#stopped = true;
     for (const { resolve } of this.#waiting.splice(0)) resolve();

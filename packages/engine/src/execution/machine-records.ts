@@ -1,22 +1,25 @@
-/** What an executor remembers of each state machine, in one object that nearly every operation finds at once. */
+/**
+ * Keeps what the executor knows about each state machine in one record. The last record is cached, so nearly every
+ * operation finds its record without a lookup.
+ */
 
 import type { Feeder } from './feeder.ts';
 
 export interface MachineRecord {
   readonly smId: number;
   /**
-   * The instance up to which the machine's own durable state went when the executor first met it, or which a checkpoint
-   * has brought it to.
+   * The last instance that the machine's state contains without being executed here. It comes from the machine's own
+   * durable state when the executor first sees the machine, or from a checkpoint that the machine has loaded.
    */
   containsUpTo: number;
   /**
-   * The last instance with an operation that this process executed. 0: it executed none, because the machine's own state
-   * or a checkpoint contained them all. Undefined: the machine never had an operation.
+   * The last instance in which this process executed an operation of the machine. It is 0 if the machine's own state or
+   * a checkpoint already contained all its operations, and undefined if the machine never had an operation.
    */
   lastOperation: number | undefined;
   /** How many operations this process has executed or replayed. */
   operationCount: number;
-  /** Undefined: this process has not called the machine yet. */
+  /** Passes the operations to the machine. It is undefined until this process first calls the machine. */
   feeder: Feeder | undefined;
 }
 
@@ -42,7 +45,7 @@ export class MachineRecords {
     record.lastOperation = Math.max(instanceId, record.lastOperation ?? 0);
   }
 
-  /** For each machine that ever had an operation. */
+  /** The `lastOperation` of each machine that ever had an operation, by `smId`. */
   get lastOperations(): Map<number, number> {
     const last = new Map<number, number>();
     for (const { smId, lastOperation } of this.#records.values())

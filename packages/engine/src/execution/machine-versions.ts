@@ -1,6 +1,6 @@
 /**
- * Holds the machines of one group to what the executed log has declared about them (declarations.ts): finds a machine whose
- * code does not fit, and lets the others run the migrations of their version.
+ * Checks the machines of one group against the versions that the executed log has declared (declarations.ts). It finds
+ * a machine whose code does not fit, and runs the migrations of the other machines.
  */
 
 import type { StateMachine } from '@gaios/sm-base';
@@ -16,7 +16,7 @@ interface VersionsParts {
   readonly stalls: Pick<Stalls, 'isSilent' | 'end'>;
   /** Stalls the group. */
   readonly fail: (at: StallPoint, error: unknown) => void;
-  /** Executes nothing until the promise has settled. */
+  /** Pauses execution until `running` has settled, and then calls `done` or `failed`. */
   readonly wait: (
     running: PromiseLike<unknown>,
     at: StallPoint,
@@ -26,12 +26,15 @@ interface VersionsParts {
 }
 
 export class MachineVersions {
-  /** As of the last executed instance. */
+  /** The declarations as of the last executed instance. */
   declarations: Declarations = NONE;
-  /** While a machine's code does not fit the declarations, nothing is executed or answered. */
+  /**
+   * The first machine whose code does not fit the declarations. While there is one, the group executes and answers
+   * nothing.
+   */
   mismatch: Mismatch | undefined = undefined;
   readonly #parts: VersionsParts;
-  /** The machines with migrations that have not heard of the declarations yet. */
+  /** The machines that have migrations, and have not run them for the present declarations yet. */
   #toMigrate: readonly StateMachine[] = NONE;
   #hasMigrationFailed = false;
 
@@ -39,12 +42,15 @@ export class MachineVersions {
     this.#parts = parts;
   }
 
-  /** While this is so, nothing is executed or answered. */
+  /** Whether a machine has yet to run its migrations. Until it has, the group executes and answers nothing. */
   get mustMigrate(): boolean {
     return this.#toMigrate.length > 0;
   }
 
-  /** Call when the declarations or the machines have changed. */
+  /**
+   * Checks the machines against these declarations, and queues their migrations. Call it when the declarations or the
+   * machines have changed.
+   */
   declare(declarations: Declarations): void {
     this.declarations = declarations;
     const { machines, groupIdx } = this.#parts;
@@ -55,7 +61,10 @@ export class MachineVersions {
     });
   }
 
-  /** Lets the next machine run the steps of its version. Returns whether that has succeeded at once. */
+  /**
+   * Runs the migrations of the next machine in the queue. Returns true if they have succeeded synchronously, and false
+   * if they have failed or are still running.
+   */
   migrateNext(executedUpTo: number): boolean {
     const { groupIdx, stalls, fail, wait } = this.#parts;
     const machine = this.#toMigrate[0]!;

@@ -1,4 +1,7 @@
-/** The one owner of a replica's condition. It stops and resumes execution accordingly, and tells the checkpoints. */
+/**
+ * Holds the condition of a replica (condition.ts), and is the only code that changes it. It stops and resumes execution
+ * to match the condition, and reports each stop to the group's checkpoints.
+ */
 
 import { GaiosError } from '@gaios/sm-base';
 import {
@@ -18,7 +21,10 @@ interface ConditionedGroup {
 }
 
 export class ReplicaCondition {
-  /** Called after each stop. `distrusts`: the state on the disk below this instance must not be used again. */
+  /**
+   * Is called after each stop of execution. If `distrusts` is true, the state on disk from before `instanceId` must not
+   * be used again.
+   */
   onStop: (instanceId: number, distrusts: boolean) => void = () => {};
   readonly #group: ConditionedGroup;
   #now: Condition = TRUSTED;
@@ -33,7 +39,10 @@ export class ReplicaCondition {
     return this.#now;
   }
 
-  /** What to do about a replica that is damaged or loading. For a waiting one, the text of its fork says that. */
+  /**
+   * What the operator should do about a replica that is `damaged` or `loading`. For a `waiting` replica, the message
+   * about its fork has the advice.
+   */
   get advice(): string | undefined {
     const { kind, source } = this.#now;
     if (kind === 'damaged') return 'The node is rebuilding the machine, and needs no help. Check its disk';
@@ -57,8 +66,8 @@ export class ReplicaCondition {
   }
 
   /**
-   * Applies an event that stops execution before this instance. No operation may be under way. Callers get `error` as
-   * the reason; without it, the executor has stopped by itself.
+   * Applies an event that stops execution before `instanceId`. No operation may be under way. If `error` is given, this
+   * halts the executor, and callers get the error as the reason. Omit it if the executor has already stopped by itself.
    */
   stop(event: ConditionEvent, instanceId: number, error?: GaiosError): void {
     this.#now = conditionAfter(this.#now, event);
@@ -72,7 +81,10 @@ export class ReplicaCondition {
     this.onStop(instanceId, distrusts);
   }
 
-  /** The executor has loaded a checkpoint, and goes on. A transfer that began before the stop may bring one that is too old. */
+  /**
+   * Updates the condition after the executor has loaded a checkpoint. Halts execution again if the checkpoint is too
+   * old to replace the suspect state, which can happen if its transfer began before the stop.
+   */
   restored(): void {
     const { executor } = this.#group;
     const { instanceId = 0, error = new GaiosError('REPLICA_DIFFERS') } = this.#distrust ?? {};

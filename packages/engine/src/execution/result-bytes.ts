@@ -10,16 +10,25 @@
 
 import { GaiosError } from '@gaios/sm-base';
 
-/** Bytes of the largest result that is remembered. A table of clients may hold several hundred thousand results. */
+/**
+ * The size in bytes of the largest result that is remembered. There is a limit because a table of clients may hold
+ * several hundred thousand results.
+ */
 export const RESULT_BYTES_MAX = 1 << 20;
-/** Levels of nested arrays and objects. Also ends the encoding of a value that contains itself. */
+/**
+ * The deepest nesting of arrays and objects in a result. The limit also ends the encoding of a value that contains
+ * itself.
+ */
 const DEPTH_MAX = 32;
-/** The same two limits for a result that is only compared. */
+/** The limits of size and depth for a result that replicas only compare, and do not remember. */
 export const COMPARED_BYTES_MAX = 64 << 20;
 export const COMPARED_DEPTH_MAX = 256;
-/** Every NaN is written as this one. Which NaN `0 / 0` yields depends on whether V8 has compiled the code yet. */
+/**
+ * The bits that are written for every NaN. Replicas could differ otherwise, since the bits of `0 / 0` depend on whether
+ * V8 has compiled the code yet.
+ */
 const NAN_BITS = 0x7ff8_0000_0000_0000n;
-/** With the flag `u`, a pair of surrogates is one character, and does not match. */
+/** Matches a surrogate that is not part of a pair. With the flag `u`, a pair is one character, and does not match. */
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 const tags = {
@@ -35,7 +44,7 @@ const tags = {
   bigint: 9,
   map: 10,
   set: 11,
-  // Only `encodeExactly` writes these.
+  // Only `encodeExactly` writes the three tags below.
   buffer: 12,
   utf16: 13,
   entries: 14,
@@ -45,20 +54,26 @@ const tags = {
 export const encodeResult = (result: unknown): Uint8Array | undefined =>
   encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX));
 
-/** Encodes the result of a request under cluster version 1 or 2. As `encodeResult`, but it refuses a text with a lone surrogate. */
+/**
+ * Encodes the result of a request under cluster version 1 or 2. It works like `encodeResult`, but returns undefined if
+ * a string has a lone surrogate.
+ */
 export const encodeToRemember = (result: unknown): Uint8Array | undefined => {
   const writer = new Writer(RESULT_BYTES_MAX, DEPTH_MAX);
   const bytes = encoded(result, writer);
   return writer.hasChangedText ? undefined : bytes;
 };
 
-/** As `encodeResult`, but it keeps Buffers and lone surrogates. So a repeated request gets what the first one got. */
+/**
+ * Encodes like `encodeResult`, but preserves Buffers and lone surrogates. So a repeated request gets the same result as
+ * the first one did.
+ */
 export const encodeExactly = (result: unknown): Uint8Array | undefined =>
   encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX, true));
 
 /**
- * The same bytes as those of `encodeResult`, but also for a result that is too large or too deep to be remembered. Returns
- * undefined if the result cannot be compared.
+ * Encodes a result that replicas compare. It gives the same bytes as `encodeResult`, but has higher limits of size and
+ * depth. Returns undefined if the result cannot be encoded even so.
  */
 export const encodeToCompare = (result: unknown): Uint8Array | undefined =>
   encoded(result, new Writer(COMPARED_BYTES_MAX, COMPARED_DEPTH_MAX));
@@ -67,7 +82,8 @@ const encoded = (result: unknown, writer: Writer): Uint8Array | undefined => {
   try {
     return writer.value(result, 0) ? writer.bytes() : undefined;
   } catch {
-    // A getter or proxy threw. The operation was executed all the same, and the group goes on.
+    // A getter or proxy in the result threw, so treat the result as not encodable. The operation was executed all the
+    // same, and the group must go on.
     return undefined;
   }
 };
@@ -82,7 +98,10 @@ export const decodeResult = (bytes: Uint8Array): unknown => {
 
 const damaged = (): GaiosError => new GaiosError('STORAGE_DAMAGED', 'not a result');
 
-/** The name in `[object Map]`, which is the same in every realm. */
+/**
+ * Returns the built-in type of an object, such as `Map` from `[object Map]`. Unlike `instanceof`, this works for
+ * objects of every realm.
+ */
 const kindOf = (value: object): string => Object.prototype.toString.call(value).slice(8, -1);
 
 /** Whether the object is no instance of a class: its prototype is null or the end of the chain. */
@@ -92,9 +111,12 @@ const isPlain = (value: object): boolean => {
 };
 
 const SPARE_BYTES = 4_096;
-/** Up to this size, a loop copies faster than a view can be made. */
+/** Up to this many bytes, the result is copied in a loop, which is faster than making a `subarray` to copy from. */
 const LOOP_BYTES_MAX = 128;
-/** The memory of the last writer. A writer takes it away, since a getter of a result may cause another encoding. */
+/**
+ * The buffer of the last writer, kept for reuse. A writer clears this variable while it uses the buffer, since a getter
+ * in a result may start another encoding.
+ */
 let spare: Buffer | undefined;
 
 const takeSpare = (): Buffer => {
@@ -104,7 +126,7 @@ const takeSpare = (): Buffer => {
 };
 
 class Writer {
-  /** A text had a lone surrogate, which UTF-8 cannot hold. */
+  /** Whether a string had a lone surrogate, which UTF-8 cannot represent. */
   hasChangedText = false;
   readonly #bytesMax: number;
   readonly #depthMax: number;
@@ -271,7 +293,8 @@ class Reader {
   #object(depth: number): object {
     const entries: [string, unknown][] = [];
     for (let left = this.#count(); left > 0; left--) entries.push([this.#text(), this.value(depth)]);
-    // `fromEntries` makes `__proto__` a property like any other.
+    // Use `fromEntries`, because it treats a key `__proto__` like any other, while an assignment would set the
+    // prototype.
     return Object.fromEntries(entries);
   }
 
@@ -303,7 +326,10 @@ class Reader {
     return this.#bytes.subarray(at, at + length);
   }
 
-  /** Each counted element takes at least one byte, so a larger count is damage. */
+  /**
+   * Reads a count or a length. Each element takes at least one byte, so a count above the remaining bytes means that
+   * the data is damaged.
+   */
   #count(): number {
     const count = this.#bytes.readUInt32LE(this.#take(4));
     if (count > this.#bytes.length - this.#at) throw damaged();

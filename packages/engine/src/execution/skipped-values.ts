@@ -1,13 +1,14 @@
 /**
- * The places in the log whose values were not executed, such as repeats, for `readLog`. Only execution can tell, and no
- * checkpoint records it. So this knows the instances that the process has gone through itself.
+ * Remembers which values of the log were skipped instead of executed, such as repeated proposals, so that `readLog` can
+ * say so. Only execution finds that out, and no checkpoint records it. So this class knows only about the instances
+ * that this process has executed itself.
  */
 
 /** Beyond this many instances with a skipped value, the oldest is forgotten. */
 const INSTANCES_MAX = 65_536;
 
 export class SkippedValues {
-  /** The positions in the batch, by instance, the oldest first. */
+  /** For each instance with skipped values, their positions in its batch. The oldest instance comes first. */
   readonly #skipped = new Map<number, number[]>();
   #unknownUpTo = 0;
 
@@ -21,13 +22,16 @@ export class SkippedValues {
     this.#unknownUpTo = Math.max(this.#unknownUpTo, oldest);
   }
 
-  /** A checkpoint of this instance has replaced the state. */
+  /** Forgets everything up to this instance, because a checkpoint of it has replaced the state. */
   restored(instanceId: number): void {
     this.#skipped.clear();
     this.#unknownUpTo = instanceId;
   }
 
-  /** For an instance that is executed. Undefined: the value was executed, too. */
+  /**
+   * Says whether a value of an executed instance was skipped. Returns undefined if the value was executed, and
+   * `unknown` if this process cannot tell.
+   */
   statusOf(instanceId: number, batchIndex: number): 'skipped' | 'unknown' | undefined {
     if (instanceId <= this.#unknownUpTo) return 'unknown';
     return this.#skipped.get(instanceId)?.includes(batchIndex) === true ? 'skipped' : undefined;

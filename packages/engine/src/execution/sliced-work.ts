@@ -1,6 +1,7 @@
 /**
- * A checkpoint, a hash or a load of one group, which state machines do in slices (sm-base slices.ts). It shares the
- * node's time slice with the operations of all groups.
+ * Paces one long job of a group's state machines: making a checkpoint, computing a hash or loading a state. The
+ * machines do such a job in small steps (sm-base slices.ts). The steps share the node's time slice with the operations
+ * of all groups.
  */
 
 import { GaiosError, type Slices } from '@gaios/sm-base';
@@ -8,7 +9,7 @@ import type { TimeSlice } from '../util/time-slice.ts';
 
 export interface SlicedWorkParts {
   readonly slice: TimeSlice;
-  /** A step counts as an operation. */
+  /** `executeSliceCount` limits the steps in one time slice, as it limits the operations. */
   readonly limits: { readonly executeSliceCount: number };
   /** Called after each step. */
   readonly progressed: () => void;
@@ -16,13 +17,16 @@ export interface SlicedWorkParts {
   readonly changed: () => void;
 }
 
-/** A slice has at most this many steps, so that work pauses in virtual time, too, and alike in every run. */
+/**
+ * The work pauses after at most this many steps. So it also pauses under a simulated clock, and at the same steps in
+ * every run.
+ */
 const STEPS_MAX = 16;
-/** The first steps run even if the time is up, so that a small snapshot never blocks its group. */
+/** This many first steps run even if the time slice is used up, so that a small snapshot never blocks its group. */
 const STEPS_UNTIMED = 8;
 
 export class SlicedWork {
-  /** Those of all machines so far. */
+  /** How many steps all machines together have made so far. */
   steps = 0;
   readonly #parts: SlicedWorkParts;
   readonly #blockers = new Set<object>();
@@ -42,7 +46,7 @@ export class SlicedWork {
     return this.#isOver;
   }
 
-  /** For one machine. */
+  /** Returns the `pause` and `hold` functions that a machine uses during this work. Each machine needs its own pair. */
   slices(): Slices {
     const { slice, limits, progressed } = this.#parts;
     const stepsMax = Math.min(STEPS_MAX, limits.executeSliceCount);
@@ -59,7 +63,7 @@ export class SlicedWork {
     return { pause, hold: () => this.#block() };
   }
 
-  /** Lets the group go on. A machine that is still at work gets ABORTED at its next step. */
+  /** Ends the work, and unblocks the group. A machine that is still working gets the error ABORTED at its next step. */
   end(): void {
     this.#isOver = true;
     this.#blockers.clear();
@@ -71,7 +75,7 @@ export class SlicedWork {
     return new Promise((resolve) => {
       const resume = (): void => {
         this.#paused.delete(resume);
-        // The time of the next step counts, too.
+        // Start the new time slice now, so that the time of the next step counts against it.
         this.#parts.slice.mayWork();
         resolve();
       };

@@ -1,7 +1,7 @@
 /**
- * In a cluster that manages itself, a node that has gone stays a learner until `replaceAfterMs` have passed. Every rollout
- * without disks leaves such nodes behind, so they are no fault, and nothing waits for them. One that returns with older
- * code stalls alone (outdated-learner.ts).
+ * Finds the learners that have gone away from a cluster with the option `discover`. Such a node stays a learner until
+ * `replaceAfterMs` have passed. Every rollout to nodes with new disks leaves such learners behind, so they are not a
+ * fault, and nothing waits for them. If one returns with older code, only its own replica stalls (outdated-learner.ts).
  */
 
 import { votersOf, type Configuration } from '@gaios/core';
@@ -16,7 +16,10 @@ interface VotingGroup {
   readonly view: { readonly configuration: Configuration };
 }
 
-/** Those of `nodeIds` that are down, and not among `voters`. Without `discover`, an operator decides who is gone. */
+/**
+ * Returns the nodes of `nodeIds` that are down and are not voters. Without the option `discover`, it returns none,
+ * since an operator then decides which nodes are gone.
+ */
 export const absentLearners = (
   { nodeId: self, options, peers }: PeersView,
   nodeIds: readonly number[],
@@ -28,7 +31,7 @@ export const absentLearners = (
   return down.filter((nodeId) => !needed.has(nodeId));
 };
 
-/** The members of a group whose code counts. */
+/** Returns the members that must have new code before the group may use it: all members but the absent learners. */
 export const awaitedMembers = (view: PeersView, group: VotingGroup): number[] => {
   const nodeIds = group.members.map(({ nodeId }) => nodeId);
   const absent = absentLearners(view, nodeIds, () => votersOf(group.view.configuration));

@@ -7,13 +7,13 @@ import type { Links } from '../links/links.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
 
 export interface Budgets {
-  /** Proposals of this node that are under way. */
+  /** The budget for this node's proposals that are under way. */
   readonly proposals: ByteBudget;
-  /** Chosen values that wait for the machines. */
+  /** The budget for chosen values that the machines have yet to execute. */
   readonly execution: ByteBudget;
-  /** Log on its way to peers that catch up. */
+  /** The budget for log entries that are being sent to peers which catch up. */
   readonly learning: LearnBudget;
-  /** Values that this node has accepted while it catches up. */
+  /** The budget for values that this node accepts while it is still catching up. */
   readonly accepting: AcceptBudget;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Raises the cluster version of each group, on which every rule hangs that the last release does not know
- * (docs/internals/protocol.md, "The cluster version"). A leader raises it once all members speak the new wire version.
+ * Raises the cluster version of each group (docs/internals/protocol.md, "The cluster version"). Every rule that the
+ * previous release of Gaios does not know applies only from the new cluster version on. A leader raises the version
+ * once all members speak the new wire version.
  */
 
 import { votersOf, type Configuration, type Member, type ProposalRequest } from '@gaios/core';
@@ -43,10 +44,13 @@ export interface ClusterVersionsHost {
   };
 }
 
-/** The wire version of the last release. A node refuses peers that speak an older one. */
+/** The wire version of the previous release of Gaios. A node refuses peers that speak an older one. */
 const WIRE_VERSION_MIN = CLUSTER_VERSION - 1;
 
-/** After this time, the next heartbeat begins another attempt. */
+/**
+ * The timeout for each step of an attempt to raise the version. After a timeout, the next heartbeat begins another
+ * attempt.
+ */
 const ATTEMPT_MS = 10_000;
 
 const hasMember = (group: VersionedGroup, nodeId: number): boolean =>
@@ -54,7 +58,10 @@ const hasMember = (group: VersionedGroup, nodeId: number): boolean =>
 
 export class ClusterVersions {
   readonly #host: ClusterVersionsHost;
-  /** The groups that may still have an older version, each with the proposal that raises it, while that is under way. */
+  /**
+   * The groups that may still have an older cluster version. While an attempt to raise a group is under way, the map
+   * holds its promise.
+   */
   readonly #unraised = new Map<VersionedGroup, Promise<void> | undefined>();
 
   constructor(host: ClusterVersionsHost) {
@@ -65,11 +72,15 @@ export class ClusterVersions {
     this.#unraised.set(group, undefined);
   }
 
-  /** Called once per heartbeat interval. */
+  /**
+   * Raises the version of each group that this node leads, if all its members are ready. It is called once per
+   * heartbeat interval.
+   */
   tick(): void {
     const { record } = this.#host.peers;
     for (const group of this.#unraised.keys()) {
-      // Marks a folder that can go back to Gaios 0.12.0, which would otherwise admit plain text until it has replayed its log.
+      // Set `isUpgraded` in the data folder, which may still go back to Gaios 0.12.0. Without the flag, that release
+      // would admit unencrypted peers until it has replayed its log.
       if (group.clusterVersion === 2 && record.past.isUpgraded !== true) record.change({ isUpgraded: true });
       if (group.clusterVersion >= CLUSTER_VERSION || group.isStopped) this.#unraised.delete(group);
       else if (group.leads && this.#mayRaise(group)) this.#raise(group).catch(() => {});
@@ -81,12 +92,18 @@ export class ClusterVersions {
     return this.#awaited(group).length === 0 ? CLUSTER_VERSION : WIRE_VERSION_MIN;
   }
 
-  /** What the first instance of a group holds besides its members, so that a new group never runs by older rules. */
+  /**
+   * Returns the version entry that the first instance of a group holds besides its members, so that a new group never
+   * runs by older rules.
+   */
   bootstrapEntry(group: VersionedGroup): ProposalRequest {
     return versionEntry(SYSTEM_SM_ID, this.commonVersion(group));
   }
 
-  /** Whether a peer is older than the last release, or would execute one of its groups by rules that are no longer in force. */
+  /**
+   * Whether a peer must be refused as too old. That is so if it is older than the previous release of Gaios, or if it
+   * is a member of a group whose cluster version it does not know.
+   */
   isTooOld(nodeId: number, wireVersion: number): boolean {
     if (wireVersion < WIRE_VERSION_MIN) return true;
     return (
@@ -106,9 +123,9 @@ export class ClusterVersions {
     const { clock } = this.#host.node;
     const { groupIdx } = group;
     const left = timeLeft(clock, options);
-    // This replica may only lag.
+    // Catch up first: the group may have the version already, and this replica may just lag behind.
     await group.read(left());
-    // A proposal that is already under way may raise the group to a lower version.
+    // Raise in a loop, since a proposal that is already under way may raise the group only to a version below `needed`.
     while (group.clusterVersion < needed && this.commonVersion(group) >= needed)
       await limited(clock, this.#raise(group), { facts: { groupIdx }, ...left() });
     if (group.clusterVersion >= needed) return;
@@ -142,7 +159,7 @@ export class ClusterVersions {
     if (group.clusterVersion >= raised) return;
     const entry = versionEntry(SYSTEM_SM_ID, raised);
     const { instanceId } = await group.proposals.propose(entry, { waitForRoom: true, timeoutMs }, true);
-    // The entry takes effect at the end of its instance.
+    // Wait for the end of the entry's instance, which is when the new version takes effect.
     await group.executor.between(() => {}, instanceId);
     if (group.groupIdx === 0 && raised === CLUSTER_VERSION)
       this.#host.node.telemetry.log(
@@ -155,8 +172,9 @@ export class ClusterVersions {
   }
 
   /**
-   * The nodes that are not known to speak the new version. Those of group 0 count for every group, so that the way back stays
-   * open until the last node is upgraded. Once group 0 is raised, its members may be down.
+   * Returns the nodes that keep the group from being raised, because they are not known to speak the new version. The
+   * members of group 0 count for every group, so that a rollback stays possible until the last node is upgraded. Once
+   * group 0 is raised, its members are taken to have the new version even while they are down.
    */
   #awaited(group: VersionedGroup): number[] {
     const { node, groups, peers } = this.#host;
@@ -168,7 +186,10 @@ export class ClusterVersions {
     return [...nodeIds].filter((nodeId) => nodeId !== node.nodeId && versionOf(nodeId) < CLUSTER_VERSION);
   }
 
-  /** A learner that has never come has no state, and may not even exist yet. */
+  /**
+   * Returns the members whose version matters. That excludes absent learners, and learners that have never connected,
+   * which have no state and may not even exist yet.
+   */
   #membersOf(group: VersionedGroup): number[] {
     const { node, peers } = this.#host;
     const voters = votersOf(group.view.configuration);

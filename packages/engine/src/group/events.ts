@@ -24,10 +24,10 @@ interface EventfulGroup {
 }
 
 export interface EventHooks {
-  /** The disk of this node may have been bound, or may have lost its binding. */
+  /** Checks whether the configuration records this node's disk, which may have just begun or ceased to be so. */
   checkBinding(): void;
   notVotes(reason: string): void;
-  /** The group may have lost or found its leader. */
+  /** Is called when the group may have lost or found its leader. */
   leadershipChanged(): void;
 }
 
@@ -54,8 +54,8 @@ export const eventHandlers = (
     learned: ({ from, to, peer }) => {
       telemetry.emit('learned', { groupIdx, from, to, peer });
     },
-    // The user is told when the instance is executed, because callbacks keep the order of execution
-    // (docs/internals/invariants.md, D4).
+    // Do not tell the user about the new configuration yet. That happens when its instance is executed, because
+    // callbacks keep the order of execution (docs/internals/invariants.md, D4).
     configuration: () => {
       hooks.checkBinding();
       listener.membersChanged(groupIdx, group.peers);
@@ -63,7 +63,8 @@ export const eventHandlers = (
     },
     notVoting: ({ reason }) => {
       hooks.notVotes(reason);
-      // A disk that replaces no other is only new to the group. It may have learned of its binding later in the same turn.
+      // The event is routine if this disk replaces no other, and is merely new to the group. The configuration may
+      // already name this disk, if the replica has learned of its binding later in the same turn.
       const isNew = ['', self.storageId].includes(boundStorage(group.view.configuration, self.nodeId));
       telemetry.emit('notVoting', { groupIdx, reason }, isNew);
     },
@@ -74,8 +75,9 @@ export const eventHandlers = (
     },
     messageRejected: ({ peer, message, gid, reason }) => {
       const { bound, configuration } = group.view;
-      // A disk that is not bound may be learning a repaired group from its beginning. It then has the gid of an earlier
-      // generation, while the others send the present one.
+      // Report a peer with another gid as a node of another cluster, but only if this disk is bound. An unbound disk
+      // may be learning a repaired group from its beginning. It then has the gid from before the repair, while the
+      // others send the present one.
       if (bound && gid !== 0 && gid !== configuration.gid) listener.strangerMet(peer, groupIdx);
       const text = `group ${groupIdx}, ${message}: ${reason}`;
       telemetry.emit('messageRejected', { peer, reason: text });
@@ -83,7 +85,8 @@ export const eventHandlers = (
     needsCheckpoint: ({ from }) => {
       const reason = `no peer has instance ${from} any more`;
       hooks.notVotes(reason);
-      // Listeners rely on the event. Its log line would be wrong, since the node keeps its vote.
+      // Emit the event, since listeners rely on it, but do not log it. Its log line would be wrong here, since the node
+      // keeps its vote.
       telemetry.emitUnlogged('notVoting', { groupIdx, reason });
       listener.needsCheckpoint(groupIdx, from);
     },

@@ -20,16 +20,16 @@ const FLAPPING = 5;
 
 export class GroupLeadership implements Candidate, Balanced, Executing, MasterHost {
   readonly groupIdx: number;
-  /** The options of this node's lease as leader. `setLeaseMs` changes them. */
+  /** The options of the lease that this node holds while it leads. `setLeaseMs` changes them. */
   readonly lease: LeaseOptions;
   readonly poorLinks: PoorLinks;
   readonly memberReach: MemberReach;
   readonly #group: LedGroup;
   readonly #shared: GroupShared;
-  /** `#isBlocked` when leadership was last considered. */
+  /** The value of `#isBlocked` at the last call of `changed`. */
   #wasBlocked = true;
   #mayLeadStalled = false;
-  /** The ballot of this node's reign when leadership was last considered; 0: it did not lead. */
+  /** The ballot at which this node led at the last call of `changed`, or 0 if it did not lead. */
   #ledBallot = 0;
   #lostQuorumMs = -Infinity;
   #restsUntilMs = -Infinity;
@@ -58,7 +58,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
 
   // ---------------------------------------------------------------- who leads
 
-  /** Whether this node leads, as far as it knows. Only a lease excludes that another node leads as well. */
+  /** Whether this node believes that it leads. Another node may believe the same, unless this node holds a lease. */
   get leads(): boolean {
     return this.#group.leads;
   }
@@ -69,11 +69,11 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     return leader !== 0 && (leader === this.#shared.self.nodeId || this.isUp(leader));
   }
 
-  /** Whether this node should see to it that the group gets a leader. */
+  /** Whether this node should start an election, because the group has no live leader. */
   get needsLeader(): boolean {
     const { isStopped, view } = this.#group;
-    // A node that may not vote asks its peers instead of standing. It may have become a voter without knowing it (core
-    // `campaign`).
+    // This is also true for a node that may not vote. Such a node asks its peers instead of standing for election,
+    // since it may have become a voter without knowing it (core `campaign`).
     return !isStopped && !this.#isBlocked && view.role === 'follower' && !this.isKnown;
   }
 
@@ -106,10 +106,14 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     this.review();
   }
 
-  /** Whether nothing new can be executed until something else happens. */
+  /**
+   * Whether this replica cannot execute new instances at present, because it is stalled, is restoring a checkpoint, or
+   * lacks a part of the log or the state. A blocked replica must not lead.
+   */
   get #isBlocked(): boolean {
     const { isStalled, isRestoring, lacksLog } = this.#group.executor;
-    // A voter that has joined during a stall has not executed the binding of its disk, either.
+    // `mayLeadStalled` also excuses `lacksState`. A voter that joined during a stall lacks the state, because it could
+    // not execute the log up to the binding of its disk.
     const isHalted = (isStalled || this.#group.lacksState) && !this.#mayLeadStalled;
     return isHalted || isRestoring || lacksLog || this.#group.lacksRow;
   }
@@ -119,7 +123,10 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     return this.#isBlocked || this.#group.state.state === 'stalled';
   }
 
-  /** The group may have lost or found its leader. */
+  /**
+   * Reacts to a possible change of leader: it resigns if this node leads but cannot execute, and tells the node's
+   * listener. Call it whenever the group may have lost or found its leader.
+   */
   changed(): void {
     this.#wasBlocked = this.#isBlocked;
     const ledBallot = this.#ledBallot;
@@ -127,12 +134,16 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     this.#ledBallot = this.leads ? this.view.ballot : 0;
     if (hasStopped) this.#yieldIfFlapping();
     if (hasStopped) this.#restIfOutbid(ledBallot);
-    // A leader may have handed over to this node without knowing that it cannot execute. Reads would wait for it.
+    // Resign if this node leads but cannot execute, since reads would wait for it. The previous leader may have handed
+    // over without knowing that.
     if (this.leads && this.#wasBlocked) this.resign('it cannot execute anything');
     this.#shared.listener.leadershipChanged(this);
   }
 
-  /** The last leader stands first in an election. If its links come and go, it would win and lose the lead for ever. */
+  /**
+   * Keeps this node out of the next election if it has lost its quorum twice within a short time. The last leader
+   * normally stands first, so with unsteady links it would win and lose the lead for ever.
+   */
   #yieldIfFlapping(): void {
     const { configuration } = this.view;
     const live = votersOf(configuration).filter((id) => id === this.#shared.self.nodeId || this.isUp(id));
@@ -143,7 +154,11 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     this.#lostQuorumMs = nowMs;
   }
 
-  /** Poor links may cost this node the lead before it has judged them. It must not ask for the group as soon as they are idle. */
+  /**
+   * Keeps this node from asking for the lead for a while, if a higher ballot has displaced it while values waited on
+   * the links that it needs for a quorum. Poor links can cost the lead before they are recognized as poor, and they
+   * look fine again as soon as they are idle.
+   */
   #restIfOutbid(ledBallot: number): void {
     const { promised, highestSeen } = this.view;
     if (
@@ -153,7 +168,9 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
       this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
   }
 
-  /** Execution may have come to a halt, or go on again. */
+  /**
+   * Calls `changed` if the replica has become blocked or unblocked. Call it when execution may have stopped or resumed.
+   */
   review(): void {
     if (this.#wasBlocked !== this.#isBlocked) this.changed();
   }
@@ -168,7 +185,10 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     return this.#group.isStopped ? undefined : this.#group.executor;
   }
 
-  /** The group has executed all that it can in this turn. */
+  /**
+   * Starts to watch the group for lag if chosen instances are left to execute. It is called when the group has executed
+   * all that it can in this turn.
+   */
   executed(): void {
     const { executor } = this.#group;
     if (executor.executedUpTo < executor.availableUpTo) this.#shared.lag.watch(this, executor);
@@ -187,8 +207,9 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
   }
 
   /**
-   * A leader that lags becomes master late, and runs timers and effects late. So it yields. If another voter has a higher
-   * priority than `nodeId`, the leader waits for the second answer of `nodeId`, so that the other can answer meanwhile.
+   * Hands the group over to the voter `nodeId`, which is up to date while this leader's machines lag. A leader that
+   * lags becomes master late, and runs timers and effects late. If another voter has a higher priority, the leader
+   * waits for the second answer of `nodeId` (`isRepeated`), so that the other voter can answer meanwhile.
    */
   outrunBy(nodeId: number, isRepeated: boolean): void {
     if (!this.leads || this.view.transferTo !== 0 || this.laggards().includes(nodeId)) return;
@@ -197,20 +218,21 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
     const facts = { groupIdx: this.groupIdx, to: nodeId };
     this.#shared.telemetry.log('info', 'handing a group over, because its machines lag on this node', facts);
-    // A leader cannot hand over until it has executed the first instance of its reign.
+    // Step down if the hand-over is refused. A leader cannot hand over until it has executed the first instance of its
+    // reign.
     if (!this.transfer(nodeId)) this.#standAside();
   }
 
   // ---------------------------------------------------------------- the lease
 
-  /** Checks the clock, and does not change the replica. */
+  /** Whether this node leads and holds a valid lease now. It reads the clock, and does not change the replica. */
   holdsLease(): boolean {
     const { clock, liveness } = this.#shared;
     if (this.#group.isStopped || !this.leads) return false;
     return this.#group.replica.holdsLease(clock.monotonicMs()) && !liveness.hasSlept;
   }
 
-  /** The longest time for which a voter's support counts, ms. */
+  /** The duration of the lease in ms: the longest time for which a voter's promise of support counts. */
   get leaseMs(): number {
     return Math.min(this.lease.capMs, this.lease.support.durationMs);
   }
@@ -223,7 +245,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     return this.#group.replica.fortifiersCover(configuration, this.#shared.liveness.leaseReading());
   }
 
-  // ---------------------------------------------------------------- to lead
+  // ---------------------------------------------------------------- taking the lead
 
   campaign(mayStand: boolean): void {
     this.#group.replica.campaign(mayStand);
@@ -233,13 +255,13 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     this.#group.replica.keepLeading();
   }
 
-  // ---------------------------------------------------------------- to lead no longer
+  // ---------------------------------------------------------------- giving up the lead
 
   resign(reason: string): void {
     this.#group.replica.resign(reason);
   }
 
-  /** Gives up leadership and does not stand for a while, so that the others can take over. */
+  /** Gives up the lead, and does not stand for election for a while, so that another node can take over. */
   drop(): void {
     this.#shared.listener.gaveUp(this);
     this.#standAside();
@@ -267,7 +289,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
   /** Hands leadership to a live voter. Returns whether one will probably take it. */
   handOver(why: 'CLOSED' | 'UNAVAILABLE' = 'CLOSED'): boolean {
     if (!this.leads) return false;
-    // Ends a transfer that the user asked for, because its target may not be able to take over.
+    // First end any transfer that the user has asked for, because its target may not be able to take over.
     this.#group.master.endAll(why);
     return successorsOf(this).some((nodeId) => this.transfer(nodeId));
   }

@@ -1,4 +1,7 @@
-/** What operations may use of a group. They only observe it. Changes go through the node's calls. */
+/**
+ * The read-only view of a group that the package `operations` gets. To change anything, that package uses the node's
+ * calls.
+ */
 
 import type { Group } from './group.ts';
 

@@ -1,6 +1,7 @@
 /**
- * An upgrade waits only for voters, so a learner that is last in a rolling restart stalls at it. No group needs a learner. So
- * its node passes the calls of machines on to the voters, and stays ready, until its own turn comes.
+ * Recognizes a learner that has stalled because its code is older than a machine's version in force. An upgrade waits
+ * only for voters, so this happens to a learner that comes last in a rolling restart. No group needs a learner. So its
+ * node forwards the calls of machines to the voters, and stays ready, until it is restarted, too.
  */
 
 import { GaiosError } from '@gaios/sm-base';

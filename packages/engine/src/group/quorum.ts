@@ -14,7 +14,7 @@ export class GroupQuorum {
   readonly #group: VotingGroup;
   readonly #shared: GroupShared;
   readonly #others: OtherVoters;
-  /** Whether this disk is the one bound to this node, or none is bound yet. */
+  /** Returns whether the configuration records this node's present disk, or no disk for this node yet. */
   readonly #mayPropose: () => boolean;
 
   constructor(group: VotingGroup, shared: GroupShared, others: OtherVoters, mayPropose: () => boolean) {
@@ -36,7 +36,10 @@ export class GroupQuorum {
     return votersOf(this.#group.view.configuration).filter((nodeId) => !absent.includes(nodeId));
   }
 
-  /** The voters that run on another disk than the bound one, if the rest can never be a quorum. Otherwise none. */
+  /**
+   * The voters whose lost disks have cost the group its quorum. These voters run on another disk than the configuration
+   * records. The list is empty unless the remaining voters, even with those that are down, cannot be a quorum.
+   */
   get lostTo(): number[] {
     const { leadership, view } = this.#group;
     const mayVote = new Set([...this.liveVoters, ...this.down]);
@@ -44,7 +47,10 @@ export class GroupQuorum {
     return votersOf(view.configuration).filter((nodeId) => !mayVote.has(nodeId));
   }
 
-  /** The voters that are missing; undefined if there is a quorum. Another leader may reach more nodes than this one. */
+  /**
+   * The voters that the group lacks for a quorum, or undefined if it has one. A voter that is down for this node still
+   * counts if another node leads and reaches it.
+   */
   get waitsFor(): number[] | undefined {
     const { leadership, view } = this.#group;
     const { liveVoters } = this;

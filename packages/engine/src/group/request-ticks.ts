@@ -1,6 +1,7 @@
 /**
- * Lets time pass for the silent clients of a group, by an entry each minute (docs/internals/protocol.md, "Request ids"). The agreed time
- * alone could not tell an idle hour from a clock that has jumped.
+ * Proposes a tick entry each minute while a group remembers silent clients (docs/internals/protocol.md, "Request ids").
+ * The ticks count the hour after which such a client is forgotten. The agreed time alone could not tell an idle hour
+ * from a clock that has jumped.
  */
 
 import type { Clock } from '@gaios/sm-base';
@@ -22,7 +23,10 @@ interface TicksHost {
   readonly deadlines: Deadlines;
 }
 
-/** Every replica keeps the timer, so ticks go on however often the leader changes. */
+/**
+ * The timer for the ticks. Every replica runs it, though only the leader proposes, so ticks go on however often the
+ * leader changes.
+ */
 export class RequestTicks implements Due {
   dueMs = Infinity;
   heapIndex = -1;
@@ -43,7 +47,7 @@ export class RequestTicks implements Due {
     const group = this.#group;
     this.progressed();
     if (!group.leads || !group.executor.hasSilentClients || group.refusal(true) !== undefined) return;
-    // A tick that is lost only makes the hour longer.
+    // Ignore a failure. A lost tick only means that clients are remembered a little longer.
     group.proposals.propose(sessionEntryOf({ kind: 'tick' }), { waitForRoom: true }, true).catch(() => {});
   }
 

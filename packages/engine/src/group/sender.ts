@@ -1,4 +1,7 @@
-/** Sends the messages of a group, with its index and incarnation, and answers for it after it has stopped. */
+/**
+ * Sends the messages of a group, and adds the group's index and incarnation to them. It also answers peers on behalf of
+ * a group that has stopped.
+ */
 
 import type { Identity } from '@gaios/sm-base';
 import { ballotNode, type Message, type ReplicaView, type Send, type Speaker } from '@gaios/core';
@@ -24,7 +27,10 @@ export class GroupSender {
     else driver.outbox.add(to, life === 0 ? { groupIdx, gid, message } : { groupIdx, life, gid, message });
   }
 
-  /** Sends the last messages of a replica that ends, which say that it no longer leads. */
+  /**
+   * Sends only the `Release` messages among the last messages of a replica that ends. They tell the peers that it has
+   * stopped leading.
+   */
   releases(sends: readonly Send[]): void {
     const { driver, self } = this.#shared;
     for (const { to, gid, message } of sends) {
@@ -44,9 +50,9 @@ export class GroupSender {
 }
 
 /**
- * The answers of a group that has stopped on this node or left it. Its replica is silent for good, so it leads at no
- * ballot and serves no reads. Nodes that ask whether it leads get an answer, so that none follows it or stays bound to
- * it while this node is still running.
+ * Returns the answer of a group that has stopped on this node or left it, or undefined if the message needs none. Its
+ * replica will never send again, so it leads at no ballot and serves no reads. A peer that takes it for the leader is
+ * told so. Otherwise the peer would follow it, or stay bound to it, for as long as this node runs.
  */
 export const stoppedAnswer = (
   self: Identity,
@@ -66,6 +72,6 @@ export const stoppedAnswer = (
   return { kind: 'SendNewValueReply', boot, ...verdict, ...originOf(message) };
 };
 
-/** The answer to a relayed message goes back through the same relay. */
+/** Copies the `origin` of a relayed message into its answer, so that the answer goes back through the same relay. */
 const originOf = ({ origin }: { readonly origin?: number | undefined }): { readonly origin?: number } =>
   origin === undefined ? {} : { origin };

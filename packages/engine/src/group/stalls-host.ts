@@ -15,7 +15,10 @@ interface StallingGroup {
   wake(): void;
 }
 
-/** `replayEnded` releases those who wait for the replay, since a stalled group cannot finish it. */
+/**
+ * Makes the callbacks through which the executor reports stalls to its group. At a stall, it calls `replayEnded` to
+ * release the callers that wait for the replay, since a stalled group cannot finish it.
+ */
 export const stallsHost = (
   group: StallingGroup,
   shared: GroupShared,
@@ -32,7 +35,8 @@ export const stallsHost = (
       if (!group.executor.isStalled) return;
       listener.stallChanged(groupIdx, true);
       if (!group.leadership.mayLeadStalled) group.leadership.resign('a state machine cannot execute');
-      // A replica that has missed the resolution of a fork is stopped from within an operation.
+      // Update the condition if the executor has stopped by itself to wait for a checkpoint. That happens within an
+      // operation, on a replica that has missed the resolution of a fork.
       if (stall.waitsFor === 'checkpoint' && serves(group.condition.now))
         group.condition.stop({ kind: 'stop', next: 'loading', disk: 'suspect' }, stall.instanceId);
       replayEnded();

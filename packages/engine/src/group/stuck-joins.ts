@@ -1,4 +1,6 @@
-/** Joining a group is routine, and logs no warning. This warns when the node has stopped making progress with it. */
+/**
+ * Warns when the node has stopped making progress in joining a group. Joining as such is routine, and logs no warning.
+ */
 
 import { GRACE_MS } from '../api/limits.ts';
 import { ownBytes } from '../membership/join-progress.ts';
@@ -20,7 +22,7 @@ export class StuckJoins {
     this.#parts = parts;
   }
 
-  /** For people. Empty unless the node is stuck. */
+  /** The warning for the status and the log. The list is empty unless the node is stuck. */
   get lines(): readonly string[] {
     const [group] = this.#isStuck && this.#progressNow === this.#progress ? this.#joining : [];
     if (group === undefined) return [];
@@ -45,7 +47,11 @@ export class StuckJoins {
     );
   }
 
-  /** Of all groups together, since they take turns. A replica that has caught up only waits to be bound. */
+  /**
+   * A fingerprint of the node's progress in joining, which `check` compares over time. It covers all joining groups
+   * together, since they take turns. The position of a replica that has caught up does not count, since that replica
+   * only waits to be bound.
+   */
   get #progressNow(): string {
     const positions = this.#joining.map(({ groupIdx, view }) => [groupIdx, view.isBehind && view.chosenUpTo]);
     return JSON.stringify([positions, ownBytes(this.#parts.node.longOperations)]);

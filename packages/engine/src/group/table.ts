@@ -11,7 +11,8 @@ export class GroupTable {
   }
 
   /**
-   * In the order of their indexes. Each change leads to a new array, so callers may iterate while groups come and go.
+   * All groups, in the order of their indexes. Each change makes a new array, so callers may iterate while groups come
+   * and go.
    */
   get all(): readonly Group[] {
     this.#all ??= [...this.#groups.values()].toSorted((a, b) => a.groupIdx - b.groupIdx);

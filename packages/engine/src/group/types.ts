@@ -30,22 +30,22 @@ import type { SlowProposals } from '../requests/slow-proposals.ts';
 export interface GroupListener {
   /** The group may have lost or found its leader. */
   leadershipChanged(group: Candidate & Balanced): void;
-  /** The user made this node give up the group. */
+  /** The user has made this node give up the lead of the group. */
   gaveUp(group: Balanced): void;
-  /** Tells the user. */
+  /** Reports a new master to the user's callback and event listeners. */
   masterChanged(change: EngineEvents['masterChange'][0]): void;
-  /** Tells the user. */
+  /** Reports new members to the user's callback and event listeners. */
   membershipChanged(change: EngineEvents['membershipChange'][0]): void;
   /** The configuration of the group has changed. */
   membersChanged(groupIdx: number, peers: readonly Member[]): void;
   /** The group has executed everything up to this instance. */
   executed(groupIdx: number, upTo: number): void;
   /**
-   * Whether nobody on this node would notice if the machine executed a little later: it is strict, and has no watcher.
-   * Without `smId`: whether the group has such a machine.
+   * Whether nobody on this node would notice if the machine executed a little later. That is so for a typed machine
+   * that nobody watches. Without `smId`, it returns whether the group has any such machine.
    */
   mayLag(groupIdx: number, smId?: number): boolean;
-  /** No peer has the log of the group from this instance on any more. */
+  /** The group needs a checkpoint, because no peer still has its log from the instance `from` on. */
   needsCheckpoint(groupIdx: number, from: number): void;
   /** A state machine of the group cannot execute, or executes again. */
   stallChanged(groupIdx: number, isStalled: boolean): void;
@@ -104,9 +104,15 @@ export interface GroupShared extends NodeContext {
   readonly clusterVersions: Pick<ClusterVersions, 'bootstrapEntry' | 'require'>;
   readonly listener: GroupListener;
   readonly typedMachines: TypedMachines;
-  /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */
+  /**
+   * Checks the members that a group is to get.
+   * @throws GaiosError LAST_VOTER if none of them could report later membership changes to group 0
+   */
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
-  /** Whether the node has learned that its cluster exists, and is not a part of it yet. */
+  /**
+   * Whether this node must not bootstrap a group, because it has learned that its cluster exists, and is not a part of
+   * it yet.
+   */
   readonly mayNotBootstrap: () => boolean;
   readonly whyUnreached: (nodeId: number) => string | undefined;
   readonly whyStalled: (nodeId: number, groupIdx: number) => string | undefined;
@@ -123,7 +129,7 @@ export interface GroupParts {
   readonly groupIdx: number;
   readonly shared: GroupShared;
   readonly bootstrap: GroupBootstrap;
-  /** The group's own copy, which the setters of `Node` change. */
+  /** The group's own copy of the tuning options, which the setters of `Node` change. */
   readonly tuning: Tuning;
   readonly machines: readonly StateMachine[];
   readonly stored: StoredReplica;

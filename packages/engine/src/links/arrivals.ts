@@ -1,4 +1,7 @@
-/** What is on its way from one process of a peer: payloads of which fragments have come, and the lanes that it says are busy. */
+/**
+ * The receiving side of flow control, for one process of a peer. It puts payloads together from their fragments, and
+ * remembers which lanes the peer has reported as busy.
+ */
 
 import { WireError } from '@gaios/proto';
 import { QUEUE_BYTES_MAX } from './link.ts';
@@ -8,7 +11,10 @@ import type { FlowMessageOf } from './messages.ts';
 const HELD_BYTES_MAX = 2 * QUEUE_BYTES_MAX;
 
 interface Incomplete {
-  /** By offset. A fragment that was lost comes late, and a fragment whose acknowledgement was lost comes twice. */
+  /**
+   * The fragments that have arrived, by offset. They may come out of order, if one was lost and sent again, or twice,
+   * if an acknowledgement was lost.
+   */
   readonly fragments: Map<number, Uint8Array>;
   bytes: number;
 }
@@ -19,13 +25,17 @@ export class Arrivals {
   readonly #incomplete = new Map<number, Incomplete>();
   #heldBytes = 0;
   /**
-   * The payloads that take no more fragments: all before `#oldestId`, and later ones that were complete. Their fragments come
-   * again if acknowledgements are lost, and a forwarded call that was delivered twice would be executed twice.
+   * These two fields say which payloads are finished, so that their fragments are ignored: all ids below `#oldestId`,
+   * and the later ids in `#delivered`. Fragments come again if acknowledgements are lost, and a forwarded call that was
+   * delivered twice would be executed twice.
    */
   #oldestId = 0;
   readonly #delivered = new Set<number>();
 
-  /** Returns the payload if it is complete now. @throws WireError if the fragments do not fit together */
+  /**
+   * Adds a fragment, and returns the whole payload if this fragment completes it.
+   * @throws WireError if the fragments do not fit together
+   */
   add({ payloadId, oldestId, offset, totalBytes, data }: FlowMessageOf<'Fragment'>): Uint8Array | undefined {
     if (oldestId > this.#oldestId) this.#forgetBefore(oldestId);
     if (payloadId < this.#oldestId || this.#delivered.has(payloadId)) return undefined;
@@ -52,7 +62,10 @@ export class Arrivals {
     return Buffer.concat(parts);
   }
 
-  /** The peer is down. It may not have noticed that, and go on with the same payloads, so the delivered ones stay known. */
+  /**
+   * Drops the incomplete payloads when the peer goes down. It keeps the ids of the delivered ones, since the peer may
+   * not have noticed the outage, and may send the same payloads again.
+   */
   clear(): void {
     this.backlog = { lanes: new Set(), atMs: -Infinity };
     this.#incomplete.clear();

@@ -1,7 +1,8 @@
 /**
- * What waits for the bulk channel to one peer, in one lane for each group and kind of message. A lane keeps its order, and the
- * lanes share the link by weighted fair queueing: the one whose turn would end first goes first. So a small message passes the
- * large ones of other groups, and equal ones arrive one after the other, instead of all at the end.
+ * Queues the messages that wait for the bulk channel to one peer. There is one queue, called a lane, for each group and
+ * kind of message. A lane keeps its order. The lanes share the link by weighted fair queueing: the lane whose turn
+ * would end first sends first. So a small message passes the large ones of other groups, and messages of equal size
+ * arrive one after the other, instead of all at the end.
  */
 
 import type { GroupMessage } from '@gaios/core';
@@ -29,7 +30,10 @@ export type LaneKind = (typeof KINDS)[number];
 export const laneNumber = (groupIdx: number, kind: LaneKind): number =>
   groupIdx * KINDS_MAX + KINDS.indexOf(kind);
 
-/** A message of a group, from when it is queued until its answer is overdue. */
+/**
+ * Tracks one message of a group, from the time when it is queued until its answer is overdue. During that time, the
+ * link drops repetitions of its values.
+ */
 export interface Transmission {
   readonly span: Span | undefined;
   /**
@@ -37,14 +41,17 @@ export interface Transmission {
    * that uses the bulk channel only because an earlier message is still in flight there.
    */
   readonly holdsOrder: boolean;
-  /** When it was known to have arrived, or to be lost; Infinity: not yet. */
+  /** When the sender learned that the message had arrived or was lost. It is Infinity until then. */
   arrivedMs: number;
-  /** The message has left in fragments. Each lost fragment is sent again, so the message cannot be lost. */
+  /** Whether the message is sent in fragments. Each lost fragment is sent again, so such a message cannot be lost. */
   isFragmented: boolean;
 }
 
 export interface Item {
-  /** A message is encoded when it leaves, so the lanes to all peers share its values. */
+  /**
+   * The message, or its encoded bytes. A message is encoded only when it is sent, so until then the lanes to all peers
+   * share the memory of its values.
+   */
   content: GroupMessage | Uint8Array;
   /** The bytes that are left to send. */
   bytes: number;
@@ -57,9 +64,12 @@ export class Lane {
   readonly kind: LaneKind;
   readonly items: Item[] = [];
   transmissions: Transmission[] = [];
-  /** The highest number in the spans of its transmissions. */
+  /** The highest instance or proposal number that this lane has queued. A message above it cannot be a repetition. */
   highest = 0;
-  /** The peer has refused messages, as it does when one channel overtakes the other. So all use one channel until the lane is idle. */
+  /**
+   * Is set when the peer has refused messages of this lane, as it does when one channel overtakes the other. All
+   * messages of the lane then use the bulk channel, until the lane is idle.
+   */
   staysOnBulk = false;
   /** The bytes that are left of the lane's turn, and the virtual time at which the turn ends. */
   turnBytes = 0;
@@ -70,7 +80,10 @@ export class Lane {
     this.kind = kind;
   }
 
-  /** Whether a message on the consensus channel would overtake this lane. */
+  /**
+   * Whether this lane still has messages queued or in flight, which a new message on the consensus channel would
+   * overtake.
+   */
   get isBusy(): boolean {
     return (
       this.items.length > 0 ||
@@ -106,7 +119,10 @@ export class Lanes {
     if (lane.items.push(item) === 1) this.#queue(lane, this.#virtualTime);
   }
 
-  /** So many bytes of the first item of the lane have left. */
+  /**
+   * Records that `bytes` of the lane's first item were sent. If that ends the lane's turn, it queues the lane for its
+   * next turn.
+   */
   sent(lane: Lane, bytes: number): void {
     const item = lane.items[0] as Item;
     item.bytes -= bytes;
@@ -117,7 +133,7 @@ export class Lanes {
     if (lane.turnBytes <= 0) this.#queue(lane, Math.max(this.#virtualTime, lane.finish));
   }
 
-  /** Drops the items of a lane but the first, which may have begun to leave. */
+  /** Drops all items of a lane except the first, which may be partly sent already. */
   shorten(lane: Lane): void {
     for (const { bytes, transmission } of lane.items.splice(1)) {
       this.bytes -= bytes;

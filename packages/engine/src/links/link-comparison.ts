@@ -1,10 +1,11 @@
 /**
- * Finds out whether other voters would do better than a leader whose links are full or slow (packages/engine/README.md, "Poor links").
- * Heartbeats pass such links, so they prove too little. And the links between followers are idle, so nobody knows their rates.
- * So the leader tells its voters how much it gets delivered, and they try to deliver more than that to each other.
+ * Finds out whether other voters would do better than a leader whose links are full or slow (packages/engine/README.md,
+ * "Poor links"). Heartbeats get through such links, so they show too little. And the links between followers are idle,
+ * so nobody knows their bandwidth. So the leader tells its voters at what rate it delivers data, and they probe whether
+ * they can deliver more than that to each other.
  *
- * Invariant: a leader gives up only on proof that a quorum without it is faster. Where all links are alike, the leaders stay.
- * Silence proves nothing, since the question or its answer may be lost.
+ * Invariant: a leader gives up only on proof that a quorum without it is faster. Where all links are alike, the leaders
+ * stay. A missing answer proves nothing, since the question or its answer may be lost.
  */
 
 import { encodePayload, type PeerPayload } from '@gaios/proto';
@@ -21,15 +22,23 @@ type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
 export interface PoorPeers {
   readonly poor: readonly number[];
   readonly stuck: readonly number[];
-  /** A detour or an import may be the cause, which is no reason to leave the lead to a node with a lower priority. */
+  /**
+   * Whether the trouble may end soon, because its cause may be a temporary route or a bulk import. The leader then does
+   * not give way to a node with a lower priority.
+   */
   readonly mayPass: boolean;
 }
 
-/** A group that this node leads. */
+/** A group that this node leads, and whose lead it may give up because of poor links. */
 export interface Judged {
-  /** The voters that could go on without this node, if this node needs a poor link for its quorum, or has a stuck one to a voter. */
+  /**
+   * Returns the other voters, if they form a quorum and this node's links hamper the group: it needs a poor link for
+   * its quorum, or its link to a voter is stuck. Otherwise returns none.
+   */
   rivals(peers: PoorPeers): readonly number[];
-  /** The first of these nodes has good links to the others. */
+  /**
+   * Reports that the first node of `nodeIds` has good links to the rest of them. This node may then give up the lead.
+   */
   outreachedBy(nodeIds: readonly number[], peers: PoorPeers): void;
 }
 
@@ -38,13 +47,16 @@ export interface ComparedPeers {
   readonly liveness: { readonly links: LinkQuality };
 }
 
-/** A voter must deliver this many times as much as the leader. */
+/** To count as faster, a voter must deliver data at this many times the leader's rate. */
 const FASTER = 1.5;
-/** Remote callers that take this share of a link are more than a few calls beside an import. */
+/**
+ * A poor link counts against the leader if the values of remote callers take more than this share of it. A smaller
+ * share may be just a few calls beside a bulk import of the leader's own program.
+ */
 const LARGE_SHARE = 1 / 5;
 /**
- * Remote callers that take this share of a link fill it by themselves. The share is below one, because the same link may
- * limit how fast their values arrive.
+ * If the values of remote callers take this share of a link, they are taken to fill it by themselves. The share is
+ * below one, because the same link may limit how fast their values arrive.
  */
 const FULL_SHARE = 9 / 10;
 /** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
@@ -57,7 +69,10 @@ export class LinkComparison implements Due {
   readonly #links: Links;
   readonly #peers: ComparedPeers;
   readonly #led: () => readonly Judged[];
-  /** For each leader that has asked: the peers to which a probe has passed. */
+  /**
+   * The results of the last probes, by the leader that asked for them: the peers whose links were fast enough, and when
+   * the result expires.
+   */
   readonly #results = new Map<number, { readonly nodeIds: number[]; readonly untilMs: number }>();
 
   constructor(node: NodeContext, links: Links, peers: ComparedPeers, led: () => readonly Judged[]) {
@@ -67,20 +82,24 @@ export class LinkComparison implements Due {
     this.#led = led;
   }
 
-  /** A link of this node has become poor. */
+  /** Starts the comparison at once. It is called when a link of this node has become poor. */
   watch(): void {
     this.#node.deadlines.set(this, this.#node.clock.monotonicMs());
   }
 
   received(from: number, message: ProbeMessage): void {
     if (message.kind === 'AskForProbe') this.#probe(from, message);
-    // A burst may have ended during the probe.
+    // Ignore a result if no values are waiting any more, since the burst that filled the link may have ended during the
+    // probe.
     if (message.kind !== 'ProbeResult' || this.#links.waiting.length === 0) return;
     const peers = this.#peersOf(this.#poor);
     for (const group of this.#led()) group.outreachedBy([from, ...message.nodeIds], peers);
   }
 
-  /** The peer reaches these nodes without loss, but not this node. That proves no rate, so full links do not count. */
+  /**
+   * Handles a peer's report that it reaches `nodeIds` without loss, while its link to this node loses packets. The
+   * report says nothing about bandwidth, so it is weighed only against this node's lossy links, and not its full ones.
+   */
   steadyLinks(from: number, nodeIds: readonly number[]): void {
     const { lossy } = this.#peers.liveness.links.loss;
     if (!lossy.includes(from)) return;
@@ -88,7 +107,10 @@ export class LinkComparison implements Due {
       group.outreachedBy([from, ...nodeIds], { poor: lossy, stuck: [], mayPass: false });
   }
 
-  /** The peers behind these links, and those behind lossy links. One fault can make some links stuck, and others lossy. */
+  /**
+   * Collects the peers of these poor links, and adds the peers of lossy links, since one fault can make some links
+   * stuck and others lossy.
+   */
   #peersOf(links: readonly PoorLink[]): PoorPeers {
     const poor = [
       ...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.links.loss.lossy]),
@@ -99,7 +121,10 @@ export class LinkComparison implements Due {
     return { poor, stuck: links.flatMap(({ nodeId, isStuck }) => (isStuck ? nodeId : [])), mayPass };
   }
 
-  /** Asks once in an election timeout while a link is poor, so a lost question or answer only costs time. */
+  /**
+   * Asks the other voters to probe their links. It repeats that once per election timeout while a link is poor, so a
+   * lost question or answer only costs time.
+   */
   onDue(nowMs: number): void {
     if (this.#links.poor.length === 0) return;
     this.#node.deadlines.set(this, nowMs + this.#node.options.tuning.electionTimeoutMs);
@@ -108,28 +133,34 @@ export class LinkComparison implements Due {
     const nodeIds = [...new Set(this.#led().flatMap((group) => group.rivals(peers)))];
     const bytesPerSecond = Math.ceil(1000 * Math.max(0, ...poor.map((link) => link.nodeBytesPerMs)));
     for (const to of nodeIds) this.#send(to, { kind: 'AskForProbe', bytesPerSecond, nodeIds });
-    // A leader that gets no values sends none, and would not notice that its side of the link is stuck, too.
+    // If there is no voter to ask, ask each peer behind a stuck link to probe its link to this node. That peer may be
+    // the leader. A leader that gets no values sends none, and so would not notice that its side of the link is stuck,
+    // too.
     if (nodeIds.length === 0)
       for (const to of peers.stuck)
         this.#send(to, { kind: 'AskForProbe', bytesPerSecond: 0, nodeIds: [this.#node.nodeId] });
   }
 
-  /** The poor links that another leader would avoid. */
+  /**
+   * The poor links that a change of leader could help with. That excludes a link that is filled by this node's own
+   * program, whose values would cross it under any leader.
+   */
   get #poor(): PoorLink[] {
     return this.#links.poor.filter(
       (link) => link.isStuck || this.#favoursAnother(link) || this.#remoteShare(link) > LARGE_SHARE,
     );
   }
 
-  /** Whether the link carries all values, and has been slow only for a short time. */
+  /** Whether the link looks like a temporary longer route: it is slow but not full, and only since a short time. */
   #isDetour({ isFull, sinceMs }: PoorLink): boolean {
     const { clock, options } = this.#node;
     return !isFull && clock.monotonicMs() - sinceMs < LASTING_TIMEOUTS * options.tuning.electionTimeoutMs;
   }
 
   /**
-   * Whether the own program causes most of the load, and its calls succeed. This node does not hear of calls that fail on other
-   * nodes. But those pass an import, so they suffer only if they fill the link by themselves.
+   * Whether the link is busy with a harmless bulk import: this node's own program causes most of the load, and its
+   * calls succeed. This node does not hear of calls that fail on other nodes. But remote calls overtake an import, so
+   * they suffer only if they fill the link by themselves.
    */
   #servesImport(link: PoorLink): boolean {
     const hasFailedCalls = this.#peers.valueSources.failedMs > link.sinceMs;
@@ -161,7 +192,10 @@ export class LinkComparison implements Due {
       });
   }
 
-  /** If answers are late here, too, then all routes have become longer or the peers are busy, and no other leader would help. */
+  /**
+   * Tells the leader which links passed the probe. It leaves out peers whose answers are often late here, too. In that
+   * case all routes have become longer or the peers are busy, and another leader would not help.
+   */
   #answer(leader: number, passed: readonly number[]): void {
     const nodeIds = passed.filter((nodeId) => !this.#peers.liveness.links.roundTrips.isOftenLate(nodeId));
     if (nodeIds.length > 0) this.#send(leader, { kind: 'ProbeResult', nodeIds });

@@ -6,10 +6,16 @@
 
 /** How many intervals are remembered. */
 const WINDOW = 100;
-/** The gap between these two is so wide that links with the same loss do not fall on both sides by chance. */
+/**
+ * A link is lossy from this many intervals without an answer, and steady up to `STEADY_UP_TO`. The two limits are far
+ * apart, so that of two links with the same loss, chance does not make one lossy and the other steady.
+ */
 const LOSSY_FROM = 15;
 const STEADY_UP_TO = 1;
-/** The most intervals that count of one silence. An outage or a pause of the peer says little about the link. */
+/**
+ * At most this many consecutive intervals without an answer are counted. A longer silence is an outage or a pause of
+ * the peer, which says little about the link.
+ */
 const RUN_MAX = 5;
 
 interface History {
@@ -27,7 +33,7 @@ export class LinkLoss {
     return this.#nodesWith(({ silent }) => silent >= LOSSY_FROM);
   }
 
-  /** A link must have been watched for a while to count as steady. */
+  /** The peers whose links lose next to nothing. A link must have been watched for a while to count as steady. */
   get steady(): number[] {
     return this.#nodesWith(({ silences, silent }) => silences.length >= LOSSY_FROM && silent <= STEADY_UP_TO);
   }
@@ -38,12 +44,15 @@ export class LinkLoss {
     else link.unanswered = 0;
   }
 
-  /** The peer's process is gone, or is no member any more. */
+  /** Forgets the history of a link. Call it when the peer's process is gone, or the peer has ceased to be a member. */
   forget(nodeId: number): void {
     this.#links.delete(nodeId);
   }
 
-  /** An interval has ended. `counts` is false for a link on which something other than loss may explain a missing answer. */
+  /**
+   * Records for each link whether the heartbeat interval that has just ended had an answer. `counts` returns false for
+   * a link on which something other than loss may explain a missing answer.
+   */
   endInterval(counts: (nodeId: number) => boolean): void {
     for (const [nodeId, link] of this.#links) {
       const run = link.unanswered++;

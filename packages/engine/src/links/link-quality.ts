@@ -20,7 +20,10 @@ interface Heartbeats {
   isUp(nodeId: number): boolean;
 }
 
-/** If a heartbeat is late by more than this share of its interval, this process was too busy to notice an answer. */
+/**
+ * If this node sends its heartbeats late by more than this share of the interval, it was too busy to notice answers in
+ * time.
+ */
 const LATE_SHARE = 1 / 4;
 
 export class LinkQuality {
@@ -37,19 +40,23 @@ export class LinkQuality {
     this.roundTrips = new RoundTrips(parts.telemetry, parts.limits);
   }
 
-  /** Of the last heartbeat that the peer has answered; Infinity: none. */
+  /** Returns the round trip of the last heartbeat that the peer has answered, or Infinity if it has answered none. */
   roundTripTo(nodeId: number): number {
     return this.roundTrips.lastMs(nodeId) ?? Infinity;
   }
 
-  /** Whether the peer's answers are late, and not because this process is busy. `waitedMs`: the wait for one that is open. */
+  /**
+   * Whether the peer's answers are late, and not because this process is busy. `waitedMs` is how long this node has
+   * been waiting for an outstanding acknowledgement.
+   */
   isLate(nodeId: number, waitedMs: number): boolean {
     return this.#isPunctual && this.roundTrips.isLate(nodeId, waitedMs);
   }
 
   /**
-   * Ends a heartbeat interval, `lateMs` after it was due. The node at the other end of a lossy link may lead. It is told
-   * whom this node reaches well, so that it can yield.
+   * Updates the measurements at the end of a heartbeat interval, which has ended `lateMs` after it was due. It also
+   * tells the peer of each lossy link which nodes this node reaches without loss. If that peer leads, it can then give
+   * up the lead.
    */
   review(peers: Heartbeats, lateMs: number): void {
     const { limits, transport } = this.#parts;
@@ -59,7 +66,8 @@ export class LinkQuality {
     );
     this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
     const isWatching = this.#isPunctual && peers.isBeating;
-    // On a narrow link, heartbeats wait behind this node's large values. Such a link is judged by its rate instead.
+    // Do not count loss while this node sends large values. On a narrow link, heartbeats wait behind those values, so
+    // the link is judged by its rate instead.
     this.loss.endInterval((nodeId) => isWatching && !this.#parts.isSendingBulk(nodeId));
     for (const to of this.loss.lossy) {
       const nodeIds = this.loss.steady;

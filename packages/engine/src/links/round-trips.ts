@@ -10,7 +10,7 @@ interface Route {
   /** Heartbeats without an answer, oldest first. */
   readonly sent: { readonly seq: number; readonly atMs: number }[];
   lastMs: number | undefined;
-  /** The round trip without a queue. */
+  /** The shortest round trip on this route, which is taken as the round trip without any queueing. */
   shortestMs: number;
   /** When an answer last came in time. */
   inTimeAtMs: number;
@@ -18,17 +18,27 @@ interface Route {
   lateShare: number;
 }
 
-/** Some seconds of heartbeats. A peer that takes longer to answer is down. */
+/**
+ * The most unanswered heartbeats that are remembered for a peer. They cover some seconds, and a peer that takes longer
+ * to answer is down.
+ */
 const UNANSWERED_MAX = 64;
 /** A round trip is late if it exceeds the shortest by this share of the election timeout. */
 const QUEUE_SHARE = 1 / 8;
-/** Answers are often late if this share of about so many is. */
+/**
+ * A peer counts as often late if more than `share` of its recent answers were late. The average covers about the last
+ * `answers` answers.
+ */
 const OFTEN = { share: 1 / 3, answers: 10 };
-/** After this many election timeouts, a delay is not expected to pass, and even a preferred leader gives up. */
+/**
+ * A delay that has lasted this many election timeouts is not expected to end soon, and even a preferred leader gives up
+ * the lead.
+ */
 export const LASTING_TIMEOUTS = 12;
 /**
- * If all answers are late for this many election timeouts, the route has become longer. The delay then counts as normal, so a
- * preferred leader must have had the time to give up.
+ * If all answers are late for this many election timeouts, the route is taken to have become longer, and the delay
+ * counts as normal from then on. The value exceeds `LASTING_TIMEOUTS`, so that a preferred leader has time to give up
+ * first.
  */
 const REROUTED_TIMEOUTS = LASTING_TIMEOUTS + 10;
 
@@ -69,7 +79,7 @@ export class RoundTrips {
     if (!isLate) route.inTimeAtMs = atMs;
   }
 
-  /** Undefined: the peer has not answered yet. */
+  /** Returns the round trip of the last heartbeat that the peer has answered, or undefined if it has answered none. */
   lastMs(nodeId: number): number | undefined {
     return this.#routes.get(nodeId)?.lastMs;
   }
@@ -83,8 +93,9 @@ export class RoundTrips {
   }
 
   /**
-   * Whether the peer's last answer was late, or an acknowledgement is late for which this node has waited so long. Values get twice
-   * the time of a heartbeat, since TCP's slow start may hold them back for a round trip.
+   * Whether the peer's last heartbeat answer was late, or an acknowledgement of values that has been outstanding for
+   * `waitedMs` is late. Values get twice the time of a heartbeat, since TCP's slow start may hold them back for a round
+   * trip.
    */
   isLate(nodeId: number, waitedMs: number): boolean {
     const { lastMs = 0, shortestMs = Infinity } = this.#routes.get(nodeId) ?? {};

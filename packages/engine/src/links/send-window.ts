@@ -17,9 +17,9 @@ const MiB = 1024 * KiB;
 
 /** The smallest fragment, and the fewest bytes between two requests for an acknowledgement on the bulk channel. */
 export const SEGMENT_BYTES_MIN = 16 * KiB;
-/** The smallest window of each channel. A link of 1 Mbit/s carries it in a quarter of a second. */
+/** The smallest window of each channel. A link of 1 Mbit/s delivers that much in a quarter of a second. */
 export const BYTES_MIN = 2 * SEGMENT_BYTES_MIN;
-/** The largest windows: half of what the default transport queues on each channel. */
+/** The largest window of each channel. It is half of what the default transport queues on that channel. */
 const BYTES_MAX = { consensus: 4 * MiB, bulk: 64 * MiB };
 /** How many segments fill the window. */
 const SEGMENTS = 8;
@@ -37,9 +37,10 @@ const RATE_LIFETIME = 10;
 /** A link is far if its round trip is longer than this. */
 const NEAR_MS = 20;
 /**
- * What the consensus channel of a far link takes: TCP's initial window (RFC 6928), less some room for votes. TCP would hold back
- * more than that for a round trip. Heartbeats would wait behind it, and later values would overtake it on the bulk channel.
- * A leader refuses forwarded proposals that come out of order, so all of them would be sent again.
+ * The window of the consensus channel on a link with a long round trip. It is TCP's initial window (RFC 6928), less
+ * some room for votes. TCP would hold back any more for a round trip. Heartbeats would then wait behind those bytes,
+ * and later values would overtake them on the bulk channel. A leader refuses forwarded proposals that come out of
+ * order, so all of them would have to be sent again.
  */
 const FAR_BYTES = 12 * KiB;
 
@@ -51,23 +52,30 @@ interface AckRequest {
   /** The channel's `acked` and `ackedMs` when the request was sent. */
   readonly acked: number;
   readonly ackedMs: number;
-  /** No other request was in flight, so the round trip of this request includes no queue of this node's making. */
+  /**
+   * Whether no other request was in flight when this one was sent. If so, its round trip includes no queueing that this
+   * node has caused.
+   */
   readonly isAlone: boolean;
-  /** `isSkipped`: a later request was acknowledged first, so this request or its acknowledgement is lost. */
+  /**
+   * Is called when this request or a later one is acknowledged. `isSkipped` means that a later one was acknowledged
+   * first, so this request or its acknowledgement is lost.
+   */
   readonly settled: (isSkipped: boolean) => void;
 }
 
-/** How far one channel is, in bytes since the peer came up. */
+/** Counts the bytes that were sent and acknowledged on one channel since the peer came up. */
 class Progress {
   sent = 0;
-  /** The position of the newest request. */
+  /** The value of `sent` at the newest request for an acknowledgement. */
   requested = 0;
   acked = 0;
   /** When `acked` last moved, or when the channel ceased to be idle. */
   ackedMs = 0;
   /**
-   * Like `ackedMs`, without the acknowledgements that have skipped values. A transport replaces a connection that is stuck, and
-   * the first mark on the new connection passes, although all values before it are lost.
+   * When values were last known to arrive. Unlike `ackedMs`, it ignores an acknowledgement that skips lost values. A
+   * transport replaces a connection that is stuck, and the first mark on the new connection gets through, although all
+   * values before it are lost.
    */
   deliveredMs = 0;
   /** The requests in flight, oldest first. */
@@ -84,9 +92,9 @@ export class SendWindow {
   /** The delivery rate, and when it was last measured. */
   #bytesPerMs = 0;
   #measuredMs = -Infinity;
-  /** The round trip without a queue. It follows a route that changes. */
+  /** The estimated round trip without any queueing. It can rise as well as fall, so it follows a change of route. */
   #baseMs = Infinity;
-  /** The shortest round trip on this route. Unlike the base, it does not rise while the peer is busy. */
+  /** The shortest round trip on this route. Unlike `#baseMs`, it does not rise while the peer is busy. */
   #shortestMs = Infinity;
 
   constructor(limits: { readonly electionTimeoutMs: number }) {
@@ -110,7 +118,10 @@ export class SendWindow {
     return bulk.inFlight < BYTES_MIN || bulk.inFlight + consensus.inFlight < this.bytes;
   }
 
-  /** Whether the consensus channel may send these bytes. `isShared`: the bulk channel waits for room, too. */
+  /**
+   * Whether the consensus channel has room for these bytes. `isShared` says that values wait for the bulk channel, too.
+   * The consensus channel then gets only `BYTES_MIN`.
+   */
   admits(bytes: number, isShared: boolean): boolean {
     return this.#channels.consensus.inFlight + bytes <= (isShared ? BYTES_MIN : this.#consensusBytes);
   }
@@ -124,23 +135,29 @@ export class SendWindow {
     return this.#channels.consensus.acked + this.#channels.bulk.acked;
   }
 
-  /** How long the window may need to grow. Until then, values may wait for the window although the link has room. */
+  /**
+   * How long the window may need to grow to its full size. Until then, values may wait for the window although the link
+   * has room.
+   */
   get rampMs(): number {
     return RAMP_ROUND_TRIPS * Math.min(this.#shortestMs, this.#limits.electionTimeoutMs);
   }
 
-  /** For how long the bulk channel has delivered nothing; 0: nothing is in flight. */
+  /** Returns for how long the bulk channel has delivered nothing, or 0 if nothing is in flight. */
   stalledMs(nowMs: number): number {
     const { requests, deliveredMs } = this.#channels.bulk;
     return requests.length === 0 ? 0 : nowMs - deliveredMs;
   }
 
-  /** For how long the oldest request of the bulk channel has been in flight; 0: none is. */
+  /** Returns for how long the oldest request of the bulk channel has been in flight, or 0 if there is none. */
   oldestMs(nowMs: number): number {
     return nowMs - (this.#channels.bulk.requests[0]?.sentMs ?? nowMs);
   }
 
-  /** Whether so much was sent since the last request that the window would soon close without another request. */
+  /**
+   * Whether it is time to ask for an acknowledgement, because so much was sent since the last request that the window
+   * would soon be full.
+   */
   needsAck(channel: Channel): boolean {
     const { sent, requested } = this.#channels[channel];
     if (channel === 'bulk') return sent - requested >= this.segmentBytes;
@@ -153,7 +170,10 @@ export class SendWindow {
     return this.#channels[channel].requests.at(-1);
   }
 
-  /** Call this before the window is asked for room after a pause. The link may have changed meanwhile. */
+  /**
+   * Forgets the measured rate if it is old, since the link may have changed during a pause. Call this before you ask
+   * the window for room.
+   */
   expire(nowMs: number): void {
     if (nowMs - this.#measuredMs > RATE_LIFETIME * this.#limits.electionTimeoutMs) this.#bytesPerMs = 0;
   }
@@ -169,7 +189,7 @@ export class SendWindow {
     progress.sent += bytes;
   }
 
-  /** The peer is asked to acknowledge all that was sent on this channel. */
+  /** Records that the peer was asked to acknowledge all that has been sent on this channel so far. */
   requested(channel: Channel, id: number, nowMs: number, settled: AckRequest['settled']): void {
     const progress = this.#channels[channel];
     const { sent: upTo, acked, ackedMs } = progress;
@@ -178,8 +198,8 @@ export class SendWindow {
   }
 
   /**
-   * A heartbeat has taken so long to the peer and back. If an idle link takes longer than a full window should, the route has
-   * changed, and the measurements of the old route are dropped.
+   * Records the round trip of a heartbeat. If a heartbeat on an idle link takes longer than a full window should, the
+   * route has changed, and the measurements of the old route are dropped.
    */
   heartbeatAnswered(roundTripMs: number, nowMs: number): void {
     const isIdle = !this.awaitsAck && nowMs - this.#measuredMs > this.#limits.electionTimeoutMs;
@@ -190,7 +210,10 @@ export class SendWindow {
     this.#timed(roundTripMs, false);
   }
 
-  /** A channel keeps its order, so everything before that request has arrived or is lost. */
+  /**
+   * Handles the acknowledgement of a request, and settles all earlier requests of its channel with it. A channel keeps
+   * its order, so whatever was sent before that request has either arrived or is lost.
+   */
   acknowledged(id: number, nowMs: number): void {
     for (const progress of Object.values(this.#channels)) {
       const { requests, acked, requested } = progress;
@@ -209,15 +232,18 @@ export class SendWindow {
   }
 
   /**
-   * A sample of the rate is never too high, but it is too low if there was little to send. So only a late acknowledgement lowers
-   * the rate.
+   * Updates the round trip and the delivery rate from an acknowledged request. A sample of the rate is never too high,
+   * but it is too low if there was little to send. So a high sample raises the rate, and only a late acknowledgement
+   * lowers it.
    */
   #measure({ upTo, sentMs, acked, ackedMs, isAlone }: AckRequest, nowMs: number): void {
     const tookMs = nowMs - sentMs;
     const targetMs = this.#targetMs;
-    // If even the smallest window takes too long, the route has become longer.
+    // Also treat the round trip as free of queueing if even the smallest window takes too long, since the route has
+    // then become longer.
     const hasNoQueue = isAlone || (tookMs > targetMs && this.bytes <= BYTES_MIN);
-    // The time of many bytes says more about the rate than about the route.
+    // Only a request for few bytes may raise the base round trip. The time for many bytes depends more on the bandwidth
+    // than on the route.
     this.#timed(tookMs, hasNoQueue && upTo - acked <= 2 * BYTES_MIN);
     const sample = (upTo - acked) / Math.max(1, nowMs - ackedMs);
     this.#bytesPerMs = Math.max(
@@ -227,13 +253,16 @@ export class SendWindow {
     this.#measuredMs = nowMs;
   }
 
-  /** Any round trip may lower the base, but only a round trip without a queue may raise it. */
+  /** Records a round trip. Any round trip may lower `#baseMs`, but only one without queueing may raise it. */
   #timed(roundTripMs: number, hasNoQueue: boolean): void {
     this.#baseMs = hasNoQueue ? roundTripMs : Math.min(this.#baseMs, roundTripMs);
     this.#shortestMs = Math.min(this.#shortestMs, roundTripMs);
   }
 
-  /** How long a round trip takes while the window is full. Invariant 1 is kept here. */
+  /**
+   * The round trip that the window aims at while it is full. The window is the measured rate times this duration, which
+   * keeps invariant 1.
+   */
   get #targetMs(): number {
     return GAIN * this.#baseMs + QUEUE_SHARE * this.#limits.electionTimeoutMs;
   }

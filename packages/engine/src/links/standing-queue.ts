@@ -1,9 +1,13 @@
 /**
- * Finds out whether a link is full. That is so if values have waited for it during most of a period. The queue has gaps even on
- * a link that limits a group, since the group lets only a little work into its log at a time.
+ * Detects a standing queue: values have waited for a link during most of a period, so the link is full. It does not
+ * demand that they wait all the time. The queue has gaps even on a link that limits a group, since the group lets only
+ * a little work into its log at a time.
  */
 
-/** Bytes that peers have acknowledged, or their rates: on one link, and on all links of this node. */
+/**
+ * An amount of acknowledged bytes, or a rate of them: `link` for one link, and `node` for all links of this node
+ * together.
+ */
 export interface Delivered {
   readonly link: number;
   readonly node: number;
@@ -17,19 +21,23 @@ export interface Sample {
   readonly delivered: Delivered;
 }
 
-/** The share of a period in which values must have waited. */
+/** A link is full if values have waited for at least this share of a period. */
 const FULL_SHARE = 0.6;
 
 export class StandingQueue {
-  /** When the queue began; Infinity: there is none. */
+  /** When values began to wait, or Infinity if there is no queue. */
   sinceMs = Infinity;
   /**
-   * The bytes of the last period, for each ms in which values waited. Undefined: the link is not full.
+   * The delivery rates of the last period, in bytes per ms during which values waited. It is undefined unless the link
+   * is full.
    *
    * Invariant: these rates do not understate what the links can carry, since time with nothing to send does not count.
    */
   rates: Delivered | undefined;
-  /** It counts intervals, and not the time on the clock, so that a pause of this process does not look like a slow link. */
+  /**
+   * The period that is being measured. Its times are sums of heartbeat intervals, and not read from the clock, so that
+   * a pause of this process does not look like a slow link.
+   */
   #period: { readonly before: Delivered; waitedMs: number; idleMs: number } | undefined;
 
   review({ nowMs, intervalMs, isWaiting, delivered }: Sample, periodMs: number): void {

@@ -1,9 +1,13 @@
 /**
- * Where the values come from that this node has to send. Those of its own program must cross its links whoever leads, and
- * another leader would only have them sent again. Those of clients and other nodes follow the leader.
+ * Tracks whether the values that this node sends come from its own program or from remote callers, to judge whether
+ * another leader would relieve its links. The values of its own program must cross its links whoever leads, and another
+ * leader would only have to send them again. The values of clients and other nodes go to whichever node leads.
  */
 
-/** The own program's calls get slower under another leader, so its bytes count this many times. */
+/**
+ * The bytes of this node's own program count this many times as much as those of remote callers, because its calls
+ * would get slower under another leader.
+ */
 const OWN_WEIGHT = 9;
 /** The half-life of the remote callers' rate, in election timeouts. It is long, so that one large value does not count as a load. */
 const SHARE_TIMEOUTS = 4;
@@ -26,7 +30,10 @@ class FadingSum {
     this.value += amount;
   }
 
-  /** The amount per ms. A steady flow keeps between one and two half-lives of itself in the sum. */
+  /**
+   * Returns the amount that is added per ms. With a steady flow, the sum holds the amount of between one and two
+   * half-lives, which explains the divisor.
+   */
   rate(nowMs: number): number {
     this.add(0, nowMs);
     return this.value / (this.#halfLifeMs + nowMs - this.#fadedMs);
@@ -34,12 +41,17 @@ class FadingSum {
 }
 
 export class ValueSources {
-  /** When a call on this node has last timed out, or was refused for its wait. */
+  /** When a call on this node last timed out, or was refused because it would have waited too long. */
   failedMs = -Infinity;
-  /** The bytes of remote callers, less those of the own program's calls that have ended. */
+  /**
+   * The recent bytes of remote callers, minus `OWN_WEIGHT` times the bytes of the own program's calls that have ended.
+   */
   readonly #balance: FadingSum;
   readonly #remoteBytes: FadingSum;
-  /** These count in full however old they are, because an import may fill the links long after it was handed in. */
+  /**
+   * The bytes of the own program's calls that have not ended. They do not fade with age, because a bulk import may fill
+   * the links long after its calls were made.
+   */
   #ownBytesUnderWay = 0;
   #remoteMs = -Infinity;
   #overloadedMs = -Infinity;
@@ -64,12 +76,15 @@ export class ValueSources {
     this.#balance.add(-OWN_WEIGHT * bytes, nowMs);
   }
 
-  /** The admission queue of a group is overloaded, so its callers are running out of time. */
+  /** Notes that the admission queue of a group is overloaded, which means that its callers are running out of time. */
   overloaded(nowMs: number): void {
     this.#overloadedMs = nowMs;
   }
 
-  /** Whether remote callers have written since then, and either cause nearly all of the load or suffer from it. */
+  /**
+   * Whether another leader would serve the callers better: remote callers have written since `sinceMs`, and they either
+   * cause nearly all of the load or suffer from an overload.
+   */
   favoursAnotherLeader(sinceMs: number): boolean {
     const isMostlyRemote = this.#balance.value > OWN_WEIGHT * this.#ownBytesUnderWay;
     return this.#remoteMs > sinceMs && (isMostlyRemote || this.#overloadedMs > sinceMs);

@@ -1,4 +1,7 @@
-/** The values in a message of a group: how large they are, and by which numbers a repetition is recognized. */
+/**
+ * Measures the values in a group's message, and finds their instance or proposal numbers, by which a link recognizes
+ * repetitions.
+ */
 
 import type { GroupMessage, Message, MessageKind, MessageOf, ProposalUnit } from '@gaios/core';
 
@@ -8,12 +11,15 @@ export const sumBytes = (items: readonly { readonly value: Uint8Array }[]): numb
   return bytes;
 };
 
-/** The most that the encoding adds to a proposal. For ten thousand small ones, that is half a megabyte. */
+/**
+ * The most bytes that the encoding adds to a proposal. They must be counted, since ten thousand small proposals add
+ * half a megabyte.
+ */
 const PROPOSAL_BYTES = 64;
-/** Rough size of the rest of a message. */
+/** The rough size of a message without its values. */
 export const MESSAGE_BYTES = 64;
 
-/** Kinds that are missing here carry no values. */
+/** For each kind of message that carries values, a function that returns their size. */
 const measures: { readonly [K in MessageKind]?: (message: MessageOf<K>) => number } = {
   PrepareReply: ({ accepted }) => sumBytes(accepted),
   Accept: ({ entries }) => sumBytes(entries),
@@ -28,7 +34,10 @@ const measures: { readonly [K in MessageKind]?: (message: MessageOf<K>) => numbe
 export const valueBytes = (message: Message): number =>
   (measures[message.kind] as ((message: Message) => number) | undefined)?.(message) ?? 0;
 
-/** The values of a message that its replica repeats by a timer: the instances of a ballot, or the proposals of a process. */
+/**
+ * A range of numbered values that a replica repeats on a timer: instances of one ballot, or proposals of one process.
+ * `series` identifies that ballot or process.
+ */
 export interface Span {
   readonly series: string;
   readonly from: number;
@@ -60,7 +69,10 @@ export const fillsGap = (span: Span | undefined, { gid, message }: GroupMessage)
   span.from <= message.expected &&
   message.expected <= span.to;
 
-/** The message without the values in these spans of its series; undefined: none is left. */
+/**
+ * Returns the message without the values whose numbers lie in these spans, or undefined if no value is left. The spans
+ * must be of the message's own series.
+ */
 export const without = (message: Message, spans: readonly Span[]): Message | undefined => {
   const isNew = (number: number): boolean => spans.every(({ from, to }) => number < from || number > to);
   if (message.kind === 'Accept') {

@@ -1,5 +1,5 @@
 /**
- * Tells the absences of peers that are routine from those that are trouble (docs/operating.md, "Warnings in the log").
+ * Decides whether the absence of a peer is routine or a sign of trouble (docs/operating.md, "Warnings in the log").
  * Only the levels of log lines and the console's verdict depend on this.
  */
 
@@ -16,23 +16,26 @@ export interface AbsencesHost {
   lacksQuorumWithout(nodeId: number): boolean;
 }
 
-/** `stopping` and `stopped`: the peer has announced its stop. It is `stopped` only for `GRACE_MS`. */
+/**
+ * The state of a peer that has announced its stop. It is `stopping` while it is still up, and `stopped` for the first
+ * `GRACE_MS` after it has gone down.
+ */
 export type Transition = 'stopping' | 'stopped';
 
 interface Entry {
   isUp: boolean;
   /** Since when `isUp` has had its value. */
   sinceMs: number;
-  /** The process that has announced its stop, until another process is up. */
+  /** The peer's process that has announced its stop. It is cleared when another process of the peer comes up. */
   stopping?: Identity | undefined;
-  /** How long the absence before this restart has lasted. */
+  /** How long the peer was down before it last came up, if it had announced that stop. */
   awayMs?: number;
-  /** Why the peer is down, while no warning has said so. */
+  /** The reason why the peer is down, if its absence was routine and no warning has been logged yet. */
   unwarned?: string | undefined;
 }
 
 export class Absences {
-  /** This node stops, so all its peers go. */
+  /** Whether this node is shutting down. It is then routine that it loses all its peers. */
   isStopping = false;
   readonly #node: Pick<NodeContext, 'clock' | 'telemetry'>;
   readonly #host: AbsencesHost;
@@ -64,7 +67,10 @@ export class Absences {
     });
   }
 
-  /** Returns whether that is routine. `isDeliberate`: one of the two nodes has closed the link on purpose. */
+  /**
+   * Records that a peer has gone down, and returns whether that is routine. `isDeliberate` says that one of the two
+   * nodes has closed the connection on purpose.
+   */
   down(nodeId: number, reason: string, isDeliberate: boolean): boolean {
     const entry = this.#entries.get(nodeId);
     if (entry === undefined || this.isStopping) return true;
@@ -72,14 +78,18 @@ export class Absences {
       entry.stopping === undefined
         ? isDeliberate || !this.#host.isMember(nodeId)
         : !this.#host.lacksQuorumWithout(nodeId);
-    // The absences of a peer that stops again and again count as one.
+    // If the peer was up only briefly, add its previous absence, so that the absences of a peer that keeps stopping
+    // count as one.
     const earlierMs = this.lastedMs(nodeId) < GRACE_MS ? (entry.awayMs ?? 0) : 0;
     const sinceMs = this.#node.clock.monotonicMs() - earlierMs;
     Object.assign(entry, { isUp: false, sinceMs, unwarned: isRoutine ? reason : undefined });
     return isRoutine;
   }
 
-  /** Warns of the peers that have left in order, are still needed, and have not come back. */
+  /**
+   * Logs a warning for each peer that stopped in an orderly way, but is still needed and has not come back within
+   * `GRACE_MS`.
+   */
   check(): void {
     for (const [nodeId, entry] of this.#entries) {
       const reason = entry.unwarned;
@@ -104,7 +114,7 @@ export class Absences {
     return stopping && 'stopped';
   }
 
-  /** For how long the peer has been up, or has been down or unmet. */
+  /** Returns for how long the peer has been up, or down. A peer that has never connected counts as down. */
   lastedMs(nodeId: number): number {
     return this.#node.clock.monotonicMs() - (this.#entries.get(nodeId)?.sinceMs ?? -Infinity);
   }

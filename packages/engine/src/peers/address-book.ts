@@ -8,13 +8,16 @@ import type { PeerAddress } from '@gaios/sm-base';
 import type { Due } from '../util/deadlines.ts';
 import type { NodeContext } from '../context/node-context.ts';
 
-/** Long enough to learn a log of the usual length over a link that has just come up, ms. */
+/**
+ * How long a node that is not a member stays in the book. The time is enough to learn a log of the usual length over a
+ * link that has just come up.
+ */
 const LINGER_MS = 60_000;
 
 /** The most nodes in the book that are not members. At this number, no further guest is let in. */
 const NON_MEMBERS_MAX = 32;
 
-/** Stands for the discovered nodes among the groups. */
+/** The pseudo group index under which `#membersOf` keeps the nodes that discovery has found. */
 const DISCOVERED = -1;
 
 interface Entry {
@@ -65,7 +68,10 @@ export class AddressBook implements Due {
     if (changed) this.#changed(this.peers);
   }
 
-  /** Sets the nodes of a cluster that manages itself. These addresses count, whatever older ones a log has. */
+  /**
+   * Sets the nodes that discovery has found. Their addresses take precedence over the addresses in the logs, which may
+   * be older.
+   */
   setDiscovered(nodes: readonly PeerAddress[]): void {
     this.set(DISCOVERED, nodes);
     this.#changed(this.peers);
@@ -75,7 +81,7 @@ export class AddressBook implements Due {
     return [...this.#entries.values()].filter(({ groups }) => groups === 0).length < NON_MEMBERS_MAX;
   }
 
-  /** Adds a node for a while. It stays if a log turns out to have it as a member. */
+  /** Adds a node that is not a member, for `LINGER_MS`. It stays longer if a log turns out to have it as a member. */
   addGuest({ nodeId, address }: PeerAddress): void {
     this.#enter(nodeId, address);
     this.#leave(nodeId);
@@ -99,7 +105,10 @@ export class AddressBook implements Due {
     if (changed) this.#changed(this.peers);
   }
 
-  /** Returns whether the node or its address is new. */
+  /**
+   * Counts the node as a member of one more group, and sets its address. Returns whether the node or its address is
+   * new.
+   */
   #enter(nodeId: number, address: string): boolean {
     const entry = this.#entries.get(nodeId);
     if (entry === undefined) {

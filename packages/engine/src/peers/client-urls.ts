@@ -1,4 +1,7 @@
-/** Where the nodes serve clients. Each tells its peers, and a release without a client port ignores the message. */
+/**
+ * Keeps the URL at which each node serves clients. Each node sends its own URL to its peers. A release of Gaios that
+ * has no client port ignores the message.
+ */
 
 import type { NodeUrl } from '@gaios/proto/client';
 import type { Due } from '../util/deadlines.ts';
@@ -6,7 +9,7 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { PeerLiveness } from './liveness.ts';
 import type { PeerSender } from './peer-sender.ts';
 
-/** A message may be lost, ms. */
+/** How often a node sends its URL again, since a message may be lost. */
 const REPEAT_MS = 5_000;
 
 export class ClientUrls implements Due {
@@ -17,7 +20,10 @@ export class ClientUrls implements Due {
   readonly #sender: PeerSender;
   readonly #urls = new Map<number, string>();
   #clusterId = 0;
-  /** Another array after each change. Empty until this node knows its cluster, by which clients check each address. */
+  /**
+   * The URLs of all nodes. Each change makes a new array. The list is empty until this node knows its cluster id, which
+   * clients need to check each address.
+   */
   all: readonly NodeUrl[] = [];
 
   constructor(node: NodeContext, liveness: PeerLiveness, sender: PeerSender) {
@@ -42,7 +48,10 @@ export class ClientUrls implements Due {
     if (own !== undefined) this.#sender.clientUrl(nodeId, own);
   }
 
-  /** With `discover`, a node that is down has usually gone for good, though it stays a member for a while. */
+  /**
+   * Updates the list after a peer has come up or gone down. With `discover`, the list omits nodes that are down, since
+   * they have usually gone for good, though they stay members for a while.
+   */
   peersChanged(): void {
     if (this.#node.options.discover !== undefined) this.#changed();
   }

@@ -1,4 +1,7 @@
-/** Tells people about wrong clocks: in the log, and in the notices of the status. Once for all groups of a node. */
+/**
+ * Reports wrong clocks in the log and in the notices of the status. It reports once for the whole node, and not for
+ * each group.
+ */
 
 import type { Clock } from '@gaios/sm-base';
 import type { Telemetry } from '../api/telemetry.ts';

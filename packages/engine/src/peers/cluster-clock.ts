@@ -1,8 +1,9 @@
 /**
  * Estimates the time from the voters' clocks, of which a minority may be wrong (docs/internals/protocol.md, "Agreed
- * time"). If all voters are heard, that is their median. If one of three is down and the other two disagree, either may
- * be the wrong one. So the node remembers the last reading on which a majority agreed, and believes the clock that
- * continues it. One such reading serves all groups, so that an idle group costs nothing.
+ * time"). If all voters are heard, the estimate is their median. If one of three is down and the other two disagree,
+ * either may be the wrong one. So the node remembers the last reading on which a majority agreed, adds the time that
+ * has passed since, and believes the clock that matches the sum. One such reading serves all groups, so that an idle
+ * group costs nothing.
  */
 
 import {
@@ -19,7 +20,10 @@ export interface ClusterClockLimits {
   readonly maxClockDriftPpm: number;
 }
 
-/** A configuration. If it is joint, a majority is one of each side. */
+/**
+ * The members of a configuration. During a joint change, `outgoing` has the old members, and a majority is needed on
+ * both sides.
+ */
 export interface Voters {
   readonly members: Side;
   readonly outgoing?: Side | undefined;
@@ -27,25 +31,30 @@ export interface Voters {
 
 export interface Estimate {
   readonly timeMs: number;
-  /** No majority agrees on it, and no voter that is heard remembers an agreed reading. */
+  /**
+   * Whether `timeMs` is only a guess: no majority agrees on the time, and no voter that is heard remembers an agreed
+   * reading.
+   */
   readonly isGuess: boolean;
-  /** How far apart the clocks that are heard are, at least. */
+  /** A lower bound for the difference between the earliest and the latest of the clocks that are heard. */
   readonly spreadMs: number;
 }
 
-/** The clocks of one side. */
+/**
+ * The clocks that are heard from the voters of one side of a configuration, and how many voters make a majority there.
+ */
 interface Heard {
   readonly majority: number;
   readonly clocks: readonly HeardClock[];
 }
 
-/** Wall clocks are read in whole milliseconds. */
+/** The tolerance for comparing elapsed times, since wall clocks are read in whole milliseconds. */
 const ROUNDING_MS = 2;
 
 export class ClusterClock {
   readonly #peers: PeerClocks;
   readonly #limits: ClusterClockLimits;
-  /** The time as last agreed or continued, and what this node's clocks showed then. */
+  /** The agreed reading as of the last `update`, and what this node's own clocks showed at that moment. */
   #last: { readonly timeMs: number; readonly own: ClockReading } | undefined;
 
   constructor(peers: PeerClocks, limits: ClusterClockLimits) {
@@ -54,8 +63,9 @@ export class ClusterClock {
   }
 
   /**
-   * The last agreed reading, continued until now; undefined: there was none. It goes on by the wall clock, which may
-   * keep a better rate, unless that clock was set in between.
+   * Returns the last agreed reading plus the time that has passed since, or undefined if there is no such reading. The
+   * elapsed time comes from the wall clock, which may keep a better rate. If the wall clock was set meanwhile, it comes
+   * from the monotonic clock.
    */
   agreedMs(own: ClockReading): number | undefined {
     const last = this.#last;
@@ -67,14 +77,17 @@ export class ClusterClock {
     return last.timeMs + (wasSet ? passedMs : wallPassedMs);
   }
 
-  /** Call this at each heartbeat interval, with the voters of all groups of this node. */
+  /** Renews the agreed reading. Call this at each heartbeat interval, with the voters of all groups of this node. */
   update(members: Side, own: ClockReading): void {
     const estimate = this.estimate({ members }, own, 0);
     const timeMs = estimate?.isGuess === false ? estimate.timeMs : this.agreedMs(own);
     if (timeMs !== undefined) this.#last = { timeMs, own };
   }
 
-  /** The monotonic clock has missed time, so the agreed reading cannot be continued. */
+  /**
+   * Forgets the agreed reading. Call this when the monotonic clock has missed time, as in a sleep, so that the age of
+   * the reading is unknown.
+   */
   clear(): void {
     this.#last = undefined;
   }
@@ -86,7 +99,10 @@ export class ClusterClock {
     return this.#peers.confirm(members, own, maxClockSkewMs);
   }
 
-  /** Undefined: no majority was heard lately. A guess is the clock that is nearest to `logMs`. */
+  /**
+   * Estimates the time from the voters' clocks, or returns undefined if no majority was heard lately. If it has to
+   * guess, it takes the clock that is nearest to `logMs`.
+   */
   estimate({ members, outgoing }: Voters, own: ClockReading, logMs: number): Estimate | undefined {
     const sides = (outgoing === undefined ? [members] : [members, outgoing]).map((side) =>
       this.#heard(side, own),
@@ -110,8 +126,9 @@ export class ClusterClock {
   }
 
   /**
-   * The agreed reading of this node or, after a restart, that of its peers. If they differ, the earliest counts, so
-   * that no single node can put the time ahead, whatever its monotonic clock does.
+   * Returns the present time according to the agreed readings that this node and its peers remember. After a restart,
+   * only the peers have one. If the readings differ, the earliest counts, so that no single node can put the time
+   * ahead, whatever its monotonic clock does.
    */
   #rememberedMs(clocks: readonly HeardClock[], own: ClockReading): number | undefined {
     const ownMs = this.agreedMs(own);
@@ -128,7 +145,8 @@ export class ClusterClock {
     for (const { clocks, majority } of sides) {
       const walls = wallsOf(clocks);
       if (walls.length < majority) return undefined;
-      // So many of the earliest and of the latest clocks can be left out of a majority.
+      // `spare` is how many clocks a majority can do without. Ignore that many of the earliest and of the latest
+      // clocks.
       const spare = walls.length - majority;
       highMs = Math.max(highMs, reachedMs(walls, spare + 1));
       lowMs = Math.min(lowMs, notPassedMs(walls, spare + 1));
@@ -136,7 +154,10 @@ export class ClusterClock {
     return highMs - lowMs <= this.#limits.maxClockSkewMs ? pickMs(possibleRange(sides), own) : undefined;
   }
 
-  /** The clock that continues the agreed reading, so that drift does not add up. If none does, the reading itself. */
+  /**
+   * Returns the time of the clock that is nearest to `expectedMs`, or `expectedMs` itself if no clock is within the
+   * allowed skew. Following a real clock keeps the drift of the remembered reading from adding up.
+   */
   #followMs(walls: readonly TimeRange[], expectedMs: number): number {
     const clockMs = nearestMs(walls, expectedMs);
     return Math.abs(clockMs - expectedMs) <= this.#limits.maxClockSkewMs ? clockMs : expectedMs;
@@ -148,11 +169,14 @@ const wallsOf = (clocks: readonly HeardClock[]): TimeRange[] => clocks.flatMap((
 const clamp = (ms: number, { earliestMs, latestMs }: TimeRange): number =>
   Math.min(Math.max(ms, earliestMs), latestMs);
 
-/** This node's clock if it lies in the range. Otherwise the beginning, since most heartbeats travel quickly. */
+/**
+ * Picks one time from a range: this node's wall clock if it lies in the range, and otherwise the start of the range,
+ * since most heartbeats travel quickly.
+ */
 const pickMs = (range: TimeRange, { wallMs }: ClockReading): number =>
   clamp(wallMs, range) === wallMs ? wallMs : range.earliestMs;
 
-/** What the clock shows that is nearest to `ms`. */
+/** Finds the clock that is nearest to `ms`, and returns the time in that clock's range that is closest to `ms`. */
 const nearestMs = (walls: readonly TimeRange[], ms: number): number => {
   const [nearest] = walls.toSorted((a, b) => Math.abs(a.earliestMs - ms) - Math.abs(b.earliestMs - ms));
   return nearest === undefined ? ms : clamp(ms, nearest);
@@ -167,8 +191,8 @@ const notPassedMs = (walls: readonly TimeRange[], count: number): number =>
   walls.map(({ latestMs }) => latestMs).toSorted((a, b) => a - b)[count - 1] ?? Infinity;
 
 /**
- * Where true time must be if a majority's clocks are right: each majority includes a right clock. A voter that sends no
- * clock counts as showing `unknown`.
+ * Returns the range in which the true time must lie, if the clocks of a majority are right. The bounds hold because
+ * every majority then includes a right clock. A voter that reports no clock counts as showing `unknown`.
  */
 const possibleRange = (sides: readonly Heard[], unknown?: TimeRange): TimeRange => {
   let [earliestMs, latestMs] = [Infinity, -Infinity];

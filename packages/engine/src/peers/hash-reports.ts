@@ -5,7 +5,7 @@ import type { PairMessageOf } from '@gaios/master';
 export class HashReports {
   /** The machines whose hash takes too long, by `smId`. */
   readonly slow = new Set<number>();
-  /** The groups in which a hash has thrown ever since their startup check. */
+  /** The groups in which a machine's hash has thrown at the startup check, and at every attempt since. */
   readonly throwing = new Set<number>();
   readonly #sendHeartbeats: () => void;
   #first = 0;
@@ -14,7 +14,10 @@ export class HashReports {
     this.#sendHeartbeats = sendHeartbeats;
   }
 
-  /** Counts a machine's first hash when it begins or ends, and tells the peers at once. */
+  /**
+   * Counts the first hashes of machines that are under way: pass 1 when one begins, and -1 when it ends. It sends
+   * heartbeats at once, so that the peers learn the new count.
+   */
   countFirst(change: 1 | -1): void {
     this.#first += change;
     this.#sendHeartbeats();

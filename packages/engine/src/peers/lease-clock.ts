@@ -1,12 +1,16 @@
 /**
- * The clock for requests that wait until the end of a turn. It is used to check leases and the age of a read index.
- * Reading the machine's uptime takes one to three system calls, and many groups need it in the same turn.
+ * Caches a clock reading for the requests that are handled together at the end of a turn. The reading is used to check
+ * leases and the age of a read index. It is cached because reading the computer's uptime takes one to three system
+ * calls, and many groups need it in the same turn.
  *
  * A reading must be taken after the request has arrived, and no later than the read index is asked for. So one reading
  * serves all requests that arrived before it, and none that arrived later.
  */
 
-/** Both clocks. If the uptime has gained on the monotonic clock, the machine was asleep. */
+/**
+ * A reading of the monotonic clock and of the uptime. If the uptime has gained on the monotonic clock, the computer was
+ * asleep.
+ */
 export interface Moment {
   readonly nowMs: number;
   readonly uptimeMs: number;
@@ -24,7 +28,10 @@ export class LeaseClock {
     this.#peek = peek;
   }
 
-  /** A request has arrived, or may have. Earlier readings are too old for it. */
+  /**
+   * Discards the cached readings. Call this when a request may have arrived, since an earlier reading is too old for
+   * that request.
+   */
   arrived(): void {
     this.#readingMs = undefined;
     this.#moment = undefined;
@@ -36,8 +43,9 @@ export class LeaseClock {
   }
 
   /**
-   * The time from which bounded reads count the age of an index. The lease that vouches for the index must be checked
-   * after it, because the process may have paused since an earlier reading.
+   * Returns the time from which bounded reads count the age of a read index. Taking a new moment discards the cached
+   * lease reading. The lease that vouches for the index must be checked after this moment, because the process may have
+   * paused since an earlier reading.
    */
   moment(): Moment {
     if (this.#moment === undefined) {

@@ -16,7 +16,10 @@ const PAUSE_SHARE = 1 / 4;
 export class Pauses {
   /** When this process was last seen running. */
   lastSeenMs: number;
-  /** Until then, support is withdrawn from nobody and nobody campaigns. Without a pause, the time is in the past. */
+  /**
+   * The end of the grace period after a pause. Until then, this node withdraws its support from no peer, and starts no
+   * election. If there was no pause, the time is in the past.
+   */
   graceUntilMs = 0;
   readonly #parts: PausesParts;
   /** Uptime minus monotonic time, at the start or after the last sleep. */
@@ -24,13 +27,17 @@ export class Pauses {
 
   constructor(parts: PausesParts) {
     this.#parts = parts;
-    // The order matters: a pause between the two readings looks like a sleep. In the other order, it would hide one.
+    // Read the uptime first. A pause between the two readings then looks like a sleep, whereas in the other order it
+    // would hide a sleep.
     const uptimeMs = parts.clock.uptimeMs?.() ?? 0;
     this.lastSeenMs = parts.clock.monotonicMs();
     this.#sleptMs = uptimeMs - this.lastSeenMs;
   }
 
-  /** Called at least once per heartbeat interval. A larger gap between two calls is a pause of this process. */
+  /**
+   * Detects a pause of this process from the gap since the last call, and starts the grace period. It must be called at
+   * least once per heartbeat interval.
+   */
   observe(nowMs: number): void {
     const { heartbeatIntervalMs, electionTimeoutMs } = this.#parts.limits;
     const gapMs = nowMs - this.lastSeenMs;

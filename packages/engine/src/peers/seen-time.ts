@@ -1,9 +1,11 @@
 /**
- * The latest agreed time that a node has seen, in its own groups or through a peer or a client (docs/internals/protocol.md,
- * "Order across groups"). Requests and answers carry it, and a leader stamps no earlier time. So an operation is never
- * earlier than one that its caller has seen in another group, and a restore to a time has both or lacks the later one.
+ * Tracks the latest agreed time that this node has seen, in its own groups or through a peer or a client
+ * (docs/internals/protocol.md, "Order across groups"). Requests and answers carry this time, and a leader gives no
+ * value an earlier timestamp. So an operation is never earlier than one that its caller has seen in another group. A
+ * restore to a point in time then never has the later operation without the earlier one.
  *
- * A stamp cannot be taken back, and any client may claim a time. So a time counts only if a right clock can have given it.
+ * A timestamp cannot be taken back, and any client may claim a time. So a time is ignored if it is later than any
+ * correct clock could show.
  */
 
 import type { Clock } from '@gaios/sm-base';
@@ -25,7 +27,7 @@ export class SeenTime {
     this.#parts = parts;
   }
 
-  /** 0: this node has seen none. */
+  /** The latest time seen, or 0 if this node has seen none. */
   get ms(): number {
     return this.#ms;
   }
@@ -37,14 +39,18 @@ export class SeenTime {
       this.#ms = Math.floor(ms);
   }
 
-  /** Call this at each heartbeat interval. It forgets a time that was believed because this node's clock was wrong. */
+  /**
+   * Forgets the seen time if it lies too far in the future, because it was accepted while this node's clock was wrong.
+   * Call this at each heartbeat interval.
+   */
   review(own: ClockReading): void {
     if (this.#ms > this.#limitMs(own) + this.#parts.limits.maxClockSkewMs) this.#ms = 0;
   }
 
   /**
-   * The earliest stamp for a leader whose checked clock shows `timeMs`. It also keeps up with the fastest clock of the peers,
-   * for the callers that carry no time, such as those over HTTP.
+   * Returns the earliest timestamp that a leader may use, if its checked clock shows `timeMs`. Within the allowed skew,
+   * the result is raised to the seen time, and to the fastest clock of the peers. The latter keeps the order for
+   * callers that carry no time, such as those over HTTP.
    */
   stampMs(own: ClockReading, timeMs: number): number {
     const limitMs = Math.min(this.#limitMs(own), timeMs + this.#parts.limits.maxClockSkewMs);

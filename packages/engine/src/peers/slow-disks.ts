@@ -1,7 +1,8 @@
 /**
- * How long the writes of this node and of its peers take, and whether this node should stand aside because of its disk
- * (packages/engine/README.md, "Slow disks"). Standing aside helps only if the others are a quorum of faster disks. If all
- * disks are slow, the groups run at their speed.
+ * Tracks how long the writes of this node and of its peers take, and decides whether this node should stand aside
+ * because of its disk (packages/engine/README.md, "Slow disks"). A node stands aside by sending no heartbeats, so that
+ * the others go on without it. That helps only if the others are a quorum of faster disks. If all disks are slow, the
+ * groups run at the speed of those disks.
  */
 
 import { mayVote, quorumSystem, votersOf, type Configuration } from '@gaios/core';
@@ -24,7 +25,7 @@ export interface SlowDisksParts {
   readonly writes: Writes;
   /** The configurations of all groups of this node. */
   readonly configurations: () => readonly Configuration[];
-  /** The process that runs as that node, while it is up. */
+  /** Returns the identity of that node's process, or undefined while the node is down. */
   readonly speaker: (nodeId: number) => Identity | undefined;
   /** Whether a peer that is up reaches that node. */
   readonly isReachedByPeer: (nodeId: number) => boolean;
@@ -39,7 +40,10 @@ const SLOW_TIMEOUTS = 1 / 2;
  * other groups need the node.
  */
 const HUNG_TIMEOUTS = 3;
-/** An election waits for this many writes: the promises of the candidate and of a voter, each behind a write that is under way. */
+/**
+ * How many disk writes an election waits for. The candidate and a voter each write a promise, and each promise may wait
+ * behind a write that is under way.
+ */
 const ELECTION_WRITES = 4;
 
 export class SlowDisks {
@@ -52,9 +56,9 @@ export class SlowDisks {
   }
 
   /**
-   * The time of a write that this node reports to a peer in this heartbeat interval; undefined: no report is due. A slow disk
-   * is reported to every peer. A fast disk is reported to the peers whose disks are slow, since they may still hold an older
-   * report against it.
+   * Returns the duration of a write that this node reports to a peer in this heartbeat interval, or undefined if no
+   * report is due. A slow disk is reported to every peer. A fast disk is reported only to peers whose own disks are
+   * slow, since they may still hold an older report that called this disk slow.
    *
    * Invariant: a report is repeated for as long as it matters, so no decision depends on one message.
    */
@@ -93,7 +97,7 @@ export class SlowDisks {
     return ELECTION_WRITES * Math.max(0, ...times.filter((writeMs) => this.#isReportable(writeMs)));
   }
 
-  /** The nodes whose writes take longer than an election timeout. This node may be one. */
+  /** The nodes whose writes take longer than an election timeout. The list may include this node. */
   get slow(): number[] {
     const { nodeId, limits } = this.#parts;
     return [nodeId, ...this.#reports.keys()]
@@ -101,7 +105,7 @@ export class SlowDisks {
       .toSorted((a, b) => a - b);
   }
 
-  /** Messages for people. */
+  /** A message for the node's status about each slow disk. */
   get lines(): string[] {
     return this.slow.map(
       (nodeId) =>
@@ -109,7 +113,10 @@ export class SlowDisks {
     );
   }
 
-  /** Whether a write is slow enough to report. A disk below this limit is faster than every disk that may stand aside. */
+  /**
+   * Whether a write is slow enough to report. Quicker writes need no report, since such a disk counts as faster than
+   * any disk that is slow enough to stand aside.
+   */
   #isReportable(writeMs: number): boolean {
     return writeMs > this.#parts.limits.electionTimeoutMs * SLOW_TIMEOUTS * FASTER_SHARE;
   }

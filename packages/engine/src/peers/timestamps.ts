@@ -1,7 +1,8 @@
 /**
- * The time that a leader writes into the values of one group (docs/internals/protocol.md, "Agreed time"). Execution
- * takes the maximum of all stamps. A stamp that is ahead can never be taken back. After one that is behind, the time
- * leaps, and a lock ends before its holder expects it. Hence a stamp is checked here, before it is in the log.
+ * Makes the timestamps that a leader writes into the values of one group (docs/internals/protocol.md, "Agreed time").
+ * Execution uses the highest stamp so far as the time. So a stamp that is ahead can never be taken back. After a stamp
+ * that is behind, the time leaps forward, and a lock ends before its holder expects it. Hence each stamp is checked
+ * here, before it enters the log.
  */
 
 import type { Clock } from '@gaios/sm-base';
@@ -24,27 +25,30 @@ export interface TimestampsParts {
     readonly seen: Pick<SeenTime, 'stampMs'>;
     readonly hasSlept: boolean;
   };
-  /** Called when there was no stamp, and there may be one now. */
+  /** Is called after `next` has returned no stamp, as soon as it may be able to return one. */
   readonly retry: () => void;
   readonly warnings: { warn(skew: ClockSkew): void };
   readonly limits: { readonly maxClockSkewMs: number };
 }
 
-/** A difference of more than `maxClockSkewMs`. */
+/** A difference between two times that exceeds `maxClockSkewMs`. */
 export interface ClockSkew {
   /**
-   * `clock`: of this node's wall clock from the voters' time. `log`: of the agreed time from the voters' time. `voters`:
-   * between the clocks of the voters, if it is unknown which of them is right.
+   * Which times differ:
+   *
+   * - `clock`: this node's wall clock and the voters' time.
+   * - `log`: the agreed time of the log and the voters' time.
+   * - `voters`: the voters' clocks among themselves, and it is unknown which of them is right.
    */
   readonly of: 'clock' | 'log' | 'voters';
   readonly groupIdx: number;
-  /** Negative: behind. */
+  /** How far the first of the two times is ahead. A negative number means that it is behind. */
   readonly aheadMs: number;
 }
 
 /**
- * The rate of the agreed time while it is ahead of the clocks. At this rate the clocks catch up even if the leader's
- * monotonic clock is as fast as `maxClockDriftPpm` can allow.
+ * While the agreed time is ahead of the clocks, it advances at this share of the normal speed. The clocks then catch
+ * up, even if the leader's monotonic clock is as fast as `maxClockDriftPpm` can allow.
  */
 const SLOW_RATE = 9 / 10;
 
@@ -55,8 +59,9 @@ export class Timestamps {
   /** The highest of the log's time and the stamps of this ballot. */
   #latestMs = 0;
   /**
-   * Where the clocks cannot be followed, time is counted from this time and this monotonic reading. Counting from each
-   * stamp to the next would lose every fraction of a millisecond.
+   * The last time that was taken from the clocks or the log, and the monotonic clock at that moment. While the clocks
+   * are behind the agreed time, the stamps are counted from this anchor. Counting from each stamp to the next would
+   * lose every fraction of a millisecond.
    */
   #anchorMs = 0;
   #anchoredAtMs = 0;
@@ -73,7 +78,8 @@ export class Timestamps {
    * no majority's clocks are known.
    */
   next(): number | undefined {
-    // Not the time of the turn: the thread may have been blocked since, and a proposal made after that.
+    // Read the clocks afresh, instead of using the time at which the turn began. The thread may have been blocked
+    // since, and a proposal may have been made after that.
     const { clock, liveness } = this.#parts;
     const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
     this.#followLog(own.nowMs);
@@ -83,7 +89,8 @@ export class Timestamps {
       this.#wait();
       return undefined;
     }
-    // The seen time may be this group's own last stamp, which must not make its time stand still.
+    // Use the seen time only if it is beyond this group's last stamp. It may be that very stamp, and following it would
+    // make the group's time stand still.
     const seenMs = liveness.seen.stampMs(own, checkedMs);
     const timeMs = seenMs > this.#latestMs ? seenMs : checkedMs;
     if (timeMs >= this.#latestMs) {
@@ -97,7 +104,10 @@ export class Timestamps {
     return this.#latestMs;
   }
 
-  /** The voters' time, whether this node leads or not. Without a majority, it is the node's own wall clock. */
+  /**
+   * Returns the present time according to the voters' clocks, whether this node leads or not. If no majority is heard,
+   * it returns this node's own wall clock.
+   */
   presentMs(): number {
     const { clock, group, log, liveness } = this.#parts;
     const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
@@ -106,7 +116,7 @@ export class Timestamps {
     return liveness.clusterClock.estimate(configuration, own, log.nowMs)?.timeMs ?? own.wallMs;
   }
 
-  /** The time for a query or a master: the voters' time, but never before that of the log. */
+  /** Returns the time that a query or the master sees: the voters' time, but never earlier than the time of the log. */
   agreedNowMs(): number {
     return Math.max(this.#parts.log.nowMs, Math.floor(this.presentMs()));
   }
@@ -118,13 +128,16 @@ export class Timestamps {
   /** How far the stamp of a value that is proposed now will be ahead of the voters' time. 0 if that is within the allowed skew. */
   leadMs(): number {
     const { clock, log, limits } = this.#parts;
-    // The leader's time goes on while the log is idle.
+    // Add the time since the last execution, since the leader's stamps advance even while the log is idle.
     const idleMs = Math.max(0, clock.monotonicMs() - this.#executedAtMs);
     const leadMs = log.nowMs + idleMs * SLOW_RATE - this.presentMs();
     return leadMs > limits.maxClockSkewMs ? leadMs : 0;
   }
 
-  /** What is wrong now, whether this node leads or not. Nothing is known without a majority. */
+  /**
+   * Returns the clock skews that exist now, whether this node leads or not. If no majority is heard, none can be
+   * detected.
+   */
   skews(own: ClockReading): readonly ClockSkew[] {
     const { group, log, liveness } = this.#parts;
     const { configuration } = group.view;
@@ -138,7 +151,8 @@ export class Timestamps {
     const { group, liveness } = this.#parts;
     const { configuration } = group.view;
     if (liveness.clusterClock.isConfirmed(configuration, own)) return own.wallMs;
-    // After a sleep that was not noticed yet, the peers' clocks only seem to be behind.
+    // Make no stamp after a sleep of this computer that has not been handled yet. The reports of the peers' clocks are
+    // stale then, and would seem to be behind.
     if (liveness.hasSlept) return undefined;
     const estimate = liveness.clusterClock.estimate(configuration, own, logMs);
     if (estimate === undefined) return undefined;
@@ -155,7 +169,10 @@ export class Timestamps {
     });
   }
 
-  /** A new leader begins to stamp before it has executed everything, so the log's time may still rise. */
+  /**
+   * Resets the latest stamp and the anchor to the time of the log, at a new ballot or if the log is ahead. A new leader
+   * begins to stamp before it has executed everything, so the log's time may still rise.
+   */
   #followLog(nowMs: number): void {
     const { group, log } = this.#parts;
     const { ballot } = group.view;
@@ -174,7 +191,7 @@ export class Timestamps {
     return isGuess ? this.#skew('voters', spreadMs) : this.#skew('clock', own.wallMs - timeMs);
   }
 
-  /** Empty if the difference is allowed. */
+  /** Returns a list with one `ClockSkew` if the difference exceeds `maxClockSkewMs`, and otherwise an empty list. */
   #skew(of: ClockSkew['of'], aheadMs: number): ClockSkew[] {
     const { group, limits } = this.#parts;
     return Math.abs(aheadMs) > limits.maxClockSkewMs ? [{ of, groupIdx: group.groupIdx, aheadMs }] : [];

@@ -29,11 +29,13 @@ export const storedAt = (bucket: Uint8Array, at: number): number => u32(bucket, 
 export const resultBytesAt = (bucket: Uint8Array, at: number): number =>
   u32(bucket, at) - u16(bucket, at + RESULTS_AT);
 
-/** The place of a client's record, or -1. */
+/**
+ * Returns the offset of a client's record in the bucket, or -1. The client's id is the first `length` bytes of `id`.
+ */
 export const indexOfClient = (bucket: Uint8Array, end: number, id: Uint8Array, length: number): number => {
   for (let at = 0; at < end; at += u32(bucket, at)) {
     if (bucket[at + ID_LENGTH_AT] !== length) continue;
-    // Ids tend to differ at their ends.
+    // Compare from the last byte backwards, since ids tend to differ at their ends.
     let left = length;
     while (left > 0 && bucket[at + ID_AT + left - 1] === id[left - 1]) left--;
     if (left === 0) return at;
@@ -54,7 +56,7 @@ export const measure = (bucket: Uint8Array): { count: number; resultBytes: numbe
   return { count, resultBytes };
 };
 
-/** The part of a bucket that is the same on all replicas. */
+/** Returns the part of a bucket that is the same on all replicas: its records without their sizes and results. */
 export const withoutResults = (bucket: Uint8Array): Uint8Array => {
   const common = new Uint8Array(bucket.length);
   let length = 0;
@@ -64,14 +66,16 @@ export const withoutResults = (bucket: Uint8Array): Uint8Array => {
   return common.subarray(0, length);
 };
 
-/** No less than the size of a row's record. */
+/** Returns an upper bound for the size of a row's record. */
 export const bytesToWrite = ({ results }: Row, idLength: number): number =>
   results.reduce(
     (sum, { result }) => sum + 5 * VARINT_BYTES_MAX + (result?.length ?? 0),
     ID_AT + idLength + VARINT_BYTES_MAX,
   );
 
-/** Returns the end of the record. `id` has the row's clientId. */
+/**
+ * Writes a row as a record at `start`, and returns the offset of the record's end. `id` is the row's clientId as UTF-8.
+ */
 export const writeRecord = (
   bucket: Uint8Array,
   start: number,
@@ -95,7 +99,7 @@ export const writeRecord = (
   return cursor.at;
 };
 
-/** The results of the row are copies. */
+/** Decodes the record at `start`. The results in the row are copies, so they stay valid when the bucket changes. */
 export const readRecord = (bucket: Uint8Array, start: number, clientId: string): Row => {
   const end = start + u16(bucket, start + RESULTS_AT);
   const numbers = new Cursor(bucket, start + ID_AT + bucket[start + ID_LENGTH_AT]!);
@@ -144,7 +148,7 @@ export const eraseResults = (bucket: Uint8Array, end: number, upTo: number): num
   return to;
 };
 
-/** Returns the end of the moved bytes. */
+/** Moves the bytes between `from` and `until` to the offset `to`, and returns the offset of their new end. */
 const move = (bytes: Uint8Array, to: number, from: number, until: number): number => {
   if (to !== from) bytes.copyWithin(to, from, until);
   return to + until - from;

@@ -1,7 +1,7 @@
 /**
- * What a group remembers of its clients' request ids (docs/internals/protocol.md, "Request ids"). The most recent clients are in the
- * `ClientTable`. From cluster version 2 on, one that drops out of it stays among the `SilentClients` for an hour. While those are
- * at their limit, the group executes no request of a new client.
+ * Remembers the request ids of a group's clients (docs/internals/protocol.md, "Request ids"). The most recent clients
+ * are in the `ClientTable`. From cluster version 2 on, a client that drops out of that table is kept in `SilentClients`
+ * for an hour. While `SilentClients` is full, the group executes no request of a new client.
  */
 
 import { CLIENTS_MAX, ClientTable, type ClientRequest, type ClientResult } from '@gaios/core';
@@ -13,51 +13,64 @@ export const SILENT_CLIENTS_MAX = 1_000_000;
 
 type Result = ClientResult<Uint8Array | undefined>;
 
-/** The place of the log at which a request is executed. */
+/** The cluster version and the agreed time at the place in the log where a request is executed. */
 export interface RequestPlace {
   readonly clusterVersion: number;
   readonly nowMs: number;
 }
 
-/** The same on all replicas, and not known to those who choose client ids. */
+/**
+ * Derives the seed for the hash table of silent clients. The seed is the same on all replicas, and the callers that
+ * choose client ids do not know it.
+ */
 const seedOf = (nowMs: number, { instanceId, batchIndex }: Result): number =>
   (nowMs ^ Math.imul(instanceId, 0x9e37_79b1) ^ (batchIndex << 20)) >>> 0;
 
 export class RequestTable {
-  /** Results (result-bytes.ts) by request id. Undefined: the result is lost. */
+  /**
+   * The most recent clients, with their encoded results (result-bytes.ts) by request id. A result is undefined if it is
+   * lost.
+   */
   readonly recent: ClientTable<Uint8Array> = new ClientTable<Uint8Array>((result) => result?.length ?? 0);
   readonly #silentMax: number;
-  /** Undefined while there are none. */
+  /** The clients that have dropped out of `recent`, or undefined while there are none. */
   #silent: SilentClients | undefined;
 
   constructor(silentMax = SILENT_CLIENTS_MAX) {
     this.#silentMax = silentMax;
   }
 
-  /** While this holds, the group needs ticks. */
+  /** Whether there are silent clients. While there are, the group needs the tick entries that let them expire. */
   get hasSilentClients(): boolean {
     return this.#silent !== undefined;
   }
 
-  /** The first result; `expired` if it may have been executed and forgotten; undefined if it is new. */
+  /**
+   * Looks up a request. Returns the result of its first execution, `expired` if it may have been executed and
+   * forgotten, or undefined if it is new.
+   */
   find(request: ClientRequest): Result | 'expired' | undefined {
     const row = this.#silentRow(request.clientId);
     return (row && findInRow(row, request.number)) ?? this.recent.find(request);
   }
 
-  /** Whether this is a new client, for which there is no room. */
+  /** Whether the request must be refused, because its client is new and the table of silent clients is full. */
   refuses({ clientId }: ClientRequest): boolean {
     return (this.#silent?.size ?? 0) >= this.#silentMax && this.#rowOf(clientId) === undefined;
   }
 
-  /** Whether there have been many clients, and this one is not among those that are left. */
+  /**
+   * Whether the table may have known this client and forgotten it: `recent` is full, and the client is neither there
+   * nor among the silent clients.
+   */
   mayHaveForgotten(request: ClientRequest): boolean {
     return this.recent.mayHaveForgotten(request) && this.#silentRow(request.clientId) === undefined;
   }
 
   /**
-   * Returns a test for the requests of a batch, which are recorded only after all have run. Call it for each request in order, after
-   * the first has proved to be new. It is true only if the request would also be executed by itself.
+   * Returns a function that tests whether a request may join a batch. The requests of a batch are recorded only after
+   * all have run, so `find` does not see the earlier ones. Call the function for each request in order, after the first
+   * has proved to be new. It returns true only if the request would also be executed if the requests ran one by one.
    */
   newInTurn(): (request: ClientRequest) => boolean {
     const isNewToRecent = newInTurn(this.recent);
@@ -66,7 +79,8 @@ export class RequestTable {
       before++;
       if (!isNewToRecent(request)) return false;
       if (before === 0 || this.recent.size + before <= CLIENTS_MAX) return true;
-      // Each request before this one may make a client silent, which takes room, and lets the earlier numbers of that client expire.
+      // `recent` may overflow within this batch, so assume that each earlier request makes one client silent. That uses
+      // up room for new clients, and expires the earlier request numbers of the silent client.
       const row = this.#rowOf(request.clientId);
       if (row === undefined) return (this.#silent?.size ?? 0) + before < this.#silentMax;
       return request.number > Math.max(row.forgottenUpTo, row.results.at(-1)?.number ?? 0);
@@ -87,7 +101,10 @@ export class RequestTable {
     this.#silent.add(dropped);
   }
 
-  /** Only a tick forgets silent clients. It is an operation of its own, so it never falls within a batch. */
+  /**
+   * Executes a tick entry, which is the only thing that forgets silent clients. A tick is an operation of its own, so
+   * no client is forgotten in the middle of a batch.
+   */
   tick(nowMs: number): void {
     this.#silent?.tick(nowMs);
     if (this.#silent?.size === 0) this.#silent = undefined;
@@ -98,7 +115,7 @@ export class RequestTable {
     this.#silent?.erase(upTo);
   }
 
-  /** Does a step of the work that `eraseSilent` has left. Returns whether any is left still. */
+  /** Does one step of the erasing that `eraseSilent` has put off. Returns whether more is left to do. */
   eraseMore(): boolean {
     return this.#silent?.eraseMore() === true;
   }

@@ -1,7 +1,7 @@
 /**
- * The clients that have dropped out of the `ClientTable`, for an hour (docs/internals/protocol.md, "Request ids"). There may be a
- * million, so they are no objects. They are records in the buckets of a hash table, oldest first, and a checkpoint takes the
- * buckets as they are.
+ * Keeps the clients that have dropped out of the `ClientTable` for one more hour (docs/internals/protocol.md, "Request
+ * ids"). There may be a million of them, so they are not stored as objects. They are byte records (records.ts) in the
+ * buckets of a hash table, oldest first, and a checkpoint writes the buckets as they are.
  */
 
 import { GaiosError, NO_BYTES } from '@gaios/sm-base';
@@ -18,27 +18,32 @@ import {
   type Row,
 } from './records.ts';
 
-/** The most time that one tick counts, and the time between two. */
+/** The interval between two ticks. It is also the most by which one tick advances the table's clock. */
 export const TICK_MS = 60_000;
-/** An hour, and the first tick, which may come at once. */
+/**
+ * How long a client is kept: an hour, plus one tick, since the first tick may come right after the client was added.
+ */
 const KEPT_MS = 3_600_000 + TICK_MS;
-/** The requests that are kept of each client. Its earlier ones are expired. */
+/** How many of its latest requests are kept for each client. Its earlier requests count as expired. */
 const REQUESTS_KEPT = 8;
 /** The limit for all results together. */
 const RESULTS_BYTES_MAX = 128 * 1024 * 1024;
 /** A result is kept if it takes no more than this part of the room that is left, so that large ones never displace small ones. */
 const SHARE_OF_ROOM = 1 / 1024;
-/** Part of the stored format, like `bucketOf`. With a million clients, a search reads some 5 kB. */
+/**
+ * The number of buckets. It is a part of the stored format, as is the hash function in `#bucketOf`. With a million
+ * clients, a lookup reads about 5 kB.
+ */
 const BUCKETS = 8_192;
-/** Erasing the results in this much takes a few milliseconds. */
+/** How many bytes of buckets one call of `eraseMore` goes through. That takes a few milliseconds. */
 const ERASE_STEP_BYTES = 1024 * 1024;
 
 export interface SilentState {
-  /** Of the hash function. */
+  /** The seed of the hash function. */
   readonly seed: number;
-  /** The time that the ticks have counted. */
+  /** The table's own clock: the sum of the times that the ticks have counted. */
   readonly clockMs: number;
-  /** The agreed time of the last tick, or of the first record. */
+  /** The agreed time of the last tick. Before the first tick, it is the time at which the first client was added. */
   readonly tickMs: number;
   readonly buckets: readonly Uint8Array[];
 }
@@ -60,12 +65,18 @@ export class SilentClients {
   readonly #seed: number;
   #clockMs: number;
   #tickMs: number;
-  /** Each has room behind its end. */
+  /** The records of each bucket. An array may have spare room, and `#ends` says where its records end. */
   readonly #buckets: Uint8Array[];
   readonly #ends: Uint32Array;
-  /** 1: a checkpoint may still read the bucket up to its end. */
+  /**
+   * For each bucket, 1 if a checkpoint may still be reading its records. Such a bucket is copied before a record is
+   * overwritten.
+   */
   readonly #isFrozen = new Uint8Array(BUCKETS).fill(1);
-  /** 1: the bucket still has the results up to `#erasesUpTo`, which go before anybody sees it. */
+  /**
+   * For each bucket, 1 if its results up to the instance `#erasesUpTo` have yet to be erased. They are erased before
+   * the bucket is next read.
+   */
   readonly #isUnerased = new Uint8Array(BUCKETS);
   #erasesUpTo = 0;
   #size: number;
@@ -74,7 +85,11 @@ export class SilentClients {
   readonly #id = Buffer.alloc(255);
   #idLength = 0;
 
-  /** Copies a bucket only when it changes, which each does within an hour. @throws GaiosError STORAGE_DAMAGED */
+  /**
+   * Takes over the buckets of `state` without copying them. A bucket is copied when it first changes, which each does
+   * within an hour.
+   * @throws GaiosError STORAGE_DAMAGED
+   */
   constructor(state: SilentState) {
     const { seed, clockMs, tickMs, buckets } = state;
     ({ count: this.#size, resultBytes: this.#resultBytes } = measureSilent(state));
@@ -110,7 +125,7 @@ export class SilentClients {
     return row;
   }
 
-  /** The client must not be in the table. */
+  /** Adds a client, which must not be in the table yet. */
   add(given: Row): void {
     const row = this.#shortened(given);
     const index = this.#bucketOf(row.clientId);
@@ -124,8 +139,8 @@ export class SilentClients {
   }
 
   /**
-   * Lets time pass, and forgets the clients whose hour is over. The leader's monotonic clock spaces the ticks, so an agreed time that
-   * jumps ahead shortens no hour.
+   * Advances the table's clock by at most `TICK_MS`, and forgets the clients whose hour is over. The leader spaces the
+   * ticks by its monotonic clock, so a client is not forgotten early if the agreed time jumps ahead.
    */
   tick(nowMs: number): void {
     this.#clockMs += Math.min(nowMs - this.#tickMs, TICK_MS);
@@ -151,7 +166,7 @@ export class SilentClients {
     this.eraseMore();
   }
 
-  /** Does a step of the work that `erase` has left. Returns whether any is left still. */
+  /** Does one step of the erasing that `erase` has put off. Returns whether more is left to do. */
   eraseMore(): boolean {
     let index = this.#isUnerased.indexOf(1);
     for (let bytes = 0; index >= 0 && bytes < ERASE_STEP_BYTES; index = this.#isUnerased.indexOf(1, index)) {
@@ -161,7 +176,7 @@ export class SilentClients {
     return index >= 0;
   }
 
-  /** The result stays as it is while the table changes. */
+  /** Returns a snapshot of the table, which later changes of the table do not affect. */
   state(): SilentState {
     while (this.eraseMore());
     this.#isFrozen.fill(1);
@@ -196,7 +211,11 @@ export class SilentClients {
     this.#resultBytes += sign * resultBytesAt(bucket, at);
   }
 
-  /** Also sets `#id`, and erases what is due in the bucket. Callers choose the ids, but do not know the seed, so they cannot aim at one bucket. */
+  /**
+   * Returns the index of a client's bucket. It also leaves the encoded id in `#id`, and does any erasing that is
+   * pending in the bucket. Callers choose their ids, but do not know the seed, so they cannot make all ids fall into
+   * one bucket.
+   */
   #bucketOf(clientId: string): number {
     this.#idLength = this.#id.write(clientId);
     let hash = this.#seed;
@@ -213,7 +232,10 @@ export class SilentClients {
     return indexOfClient(this.#buckets[index]!, this.#ends[index]!, this.#id, this.#idLength);
   }
 
-  /** A bucket whose records may be overwritten. */
+  /**
+   * Returns a bucket so that its records may be overwritten. It first copies the bucket if a checkpoint may be reading
+   * it.
+   */
   #toChange(index: number): Uint8Array {
     if (this.#isFrozen[index] === 1) this.#reallocate(index, this.#buckets[index]!.length);
     return this.#buckets[index]!;

@@ -1,4 +1,7 @@
-/** What the engine tells and asks the autopilot (packages/autopilot). It knows nothing else of it. */
+/**
+ * The interface between the engine and the autopilot (packages/autopilot). The engine knows the autopilot only through
+ * these types.
+ */
 
 import type { GroupDirectory } from '@gaios/config-sm';
 import type { PeerPayload } from '@gaios/proto';
@@ -12,7 +15,7 @@ import type { StalledReplicas } from '../group/stalled-replicas.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { Peers } from '../peers/peers.ts';
 
-/** What the autopilot is made from. */
+/** The parts of the engine that the autopilot gets when it is created. */
 export interface AutopilotContext {
   readonly node: NodeContext;
   readonly groups: GroupTable;
@@ -33,7 +36,7 @@ export interface AutopilotContext {
 
 export interface AutopilotPort {
   readonly status: AutopilotStatus;
-  /** Messages for people. */
+  /** The autopilot's messages for the notices in the node's status. */
   readonly lines: readonly string[];
   /** Why this node is not ready yet, if it is new. */
   readonly whyJoining: string | undefined;
@@ -41,7 +44,7 @@ export interface AutopilotPort {
   start(): void;
   received(from: Identity, message: Extract<PeerPayload, { kind: 'autopilot' }>['message']): void;
   peerUp(): void;
-  /** Lets the next round come soon. */
+  /** Makes the autopilot run its next round soon, instead of at the usual time. */
   hurry(): void;
   close(): void;
 }

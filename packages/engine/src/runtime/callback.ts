@@ -1,13 +1,17 @@
 /**
- * One callback of the user. Groups report changes while the node still starts, but a program gets the node only from
- * `Node.run`. A callback that uses the node would fail then, and the change would be lost.
+ * Wraps one callback of the user, and holds back or repeats the calls that fall into the start of the node. Groups
+ * report changes while the node is still starting, but a program gets the node only when `Node.run` resolves. A
+ * callback that uses the node would fail before that, and the change would be lost.
  */
 
 import { copyOf } from '@gaios/sm-base/internal';
 import { callHook } from '../api/hooks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
-/** What becomes of a call during the start. `held`: it waits for `release`. `tried`: it is made, and waits only if it fails. */
+/**
+ * What happens to a call while the node is starting. With `held`, the call is put off until `release`. With `tried`, it
+ * is made at once, and repeated at `release` only if it failed.
+ */
 type EarlyCalls = 'held' | 'tried';
 
 export class Callback<Args extends readonly unknown[]> {
@@ -15,7 +19,10 @@ export class Callback<Args extends readonly unknown[]> {
   readonly #callback: ((...args: Args) => unknown) | undefined;
   readonly #telemetry: Pick<Telemetry, 'log'>;
   readonly #earlyCalls: EarlyCalls;
-  /** The latest call for each group, which makes its earlier ones needless. Undefined after `release`. */
+  /**
+   * The latest call for each group during the start, which supersedes the group's earlier calls. `isOwed` says that
+   * `release` must make it. The map is undefined after `release`.
+   */
   #early: Map<number, { readonly args: Args; isOwed: boolean }> | undefined = new Map();
 
   constructor(

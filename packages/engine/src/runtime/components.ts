@@ -51,8 +51,11 @@ export interface Components {
   /** Undefined without the option `discover`. */
   readonly autopilot: AutopilotPort | undefined;
   readonly sharedMachines: SharedMachines;
-  /** With `discover`: the peers that are down, and have a vote in no group. */
+  /**
+   * With the option `discover`, these are the peers that are down and are voters of no group. Without it, the list is
+   * empty.
+   */
   readonly absentLearners: readonly number[];
-  /** A write or read of the log has failed. */
+  /** Stops all groups, because a write or a read of the log has failed. */
   storageFailed(error: unknown): void;
 }

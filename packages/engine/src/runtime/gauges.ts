@@ -1,11 +1,17 @@
-/** Reads the gauges from the state of a node. Nothing keeps them up to date in between, so they cost a proposal nothing. */
+/**
+ * Computes the gauges from the state of a node when they are asked for. Nothing updates them in between, so they add no
+ * cost to a proposal.
+ */
 
 import { memberOf, quorumSystem, type Member } from '@gaios/core';
 import type { EngineMetricName, Reading } from '../api/metrics.ts';
 import type { Group } from '../group/group.ts';
 import type { Components } from './components.ts';
 
-/** `certificateExpiresMs`: of this node; undefined without TLS. */
+/**
+ * Returns the present values of all gauges. `certificateExpiresMs` is when this node's certificate expires, or
+ * undefined without TLS.
+ */
 export const readGauges = (source: Components, certificateExpiresMs: number | undefined): Reading[] => {
   const { node, peers, groups } = source;
   const { liveness } = peers;
@@ -62,7 +68,10 @@ const addGroup = (totals: typeof NO_GROUPS, group: Group, up: ReadonlySet<number
   totals.gaios_reads_waiting += reads.pending;
 };
 
-/** A leader that has lost its quorum may still take itself for one. It is of no use to anybody. */
+/**
+ * Whether the group has a working leader. If this node leads, it must also reach a quorum, since a leader that has lost
+ * its quorum may still believe that it leads.
+ */
 const hasLeader = ({ leads, leadership, view }: Group, up: ReadonlySet<number>): boolean =>
   leads ? quorumSystem(view.configuration).isQuorum(up) : leadership.isKnown;
 
@@ -98,7 +107,7 @@ const peerGauges = (
   return readings;
 };
 
-/** Keeps the largest lag of each peer. */
+/** Adds how far the followers of this group lag to `lags`, which keeps each peer's largest lag over all groups. */
 const addFollowers = (lags: Map<number, number>, { replica, view }: Group): void => {
   for (const [nodeId, upTo] of replica.peersAt()) {
     const lag = view.chosenUpTo - upTo;
@@ -118,7 +127,8 @@ const checkpointGauges = ({ checkpoints, node }: Components): Reading[] => {
   let [ageMs, lag] = [0, 0];
   for (const { creation } of checkpoints.all) {
     const { uncovered } = creation;
-    // A group that has executed nothing since its checkpoint needs no new one, however old that is.
+    // Skip a group that has executed nothing since its checkpoint. It needs no new checkpoint, however old the last one
+    // is.
     if (uncovered === undefined) continue;
     ageMs = Math.max(ageMs, nowMs - uncovered.sinceMs);
     lag = Math.max(lag, uncovered.instances);

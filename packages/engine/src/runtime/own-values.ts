@@ -1,6 +1,6 @@
 /**
- * Copies the values of a call, since the caller may fill its arrays again before they are sent. What is going to be refused, as
- * too large or as no bytes, is returned as it is.
+ * Copies the values of a call, since the caller may overwrite its arrays before they are sent. A value that is too
+ * large or is not bytes is returned without a copy, since the call is going to be refused.
  */
 
 import { allocateUnsafe } from '../adapters/memory.ts';

@@ -7,7 +7,9 @@ import type { Components } from './components.ts';
 
 const placements = new WeakMap<object, Placement>();
 
-/** A node's `Placement`, for the simulator, whose nodes have no admin port. `node` must have started. */
+/**
+ * Returns a node's `Placement`. The simulator needs this, since its nodes have no admin port. `node` must have started.
+ */
 export const placementOf = (node: object): Placement => placements.get(node) as Placement;
 
 export class Placement {
@@ -28,8 +30,9 @@ export class Placement {
   }
 
   /**
-   * Moves a group to other members. A node that has left the group may return, with the disk that is bound in group 0.
-   * Any other disk was replaced, so the group may have forgotten which of its proposals it has executed.
+   * Moves a group to other members. A node that has left the group earlier may return to it, but only with the disk
+   * that group 0 records for that node. Any other former disk has been replaced, so the group may have forgotten which
+   * proposals of that disk it has executed.
    */
   async move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<ChangeReport> {
     const operation = { kind: 'changeMembership', target } as const;
@@ -46,7 +49,10 @@ export class Placement {
     return this.#components.priorities.of(nodeId, groupIdx);
   }
 
-  /** The voter to which the balancer gives the group if priorities are equal. 0 while all groups have the same voters. */
+  /**
+   * Returns the voter that the balancer makes leader of the group if priorities are equal. Returns 0 while all groups
+   * have the same voters.
+   */
   preferredLeaderOf(groupIdx: number): number {
     return this.#components.preferredLeaders.of(groupIdx);
   }

@@ -4,7 +4,10 @@ import { quorumSystem, votersOf } from '@gaios/core';
 import { lostQuorumLine } from '../identity/notices.ts';
 import type { Components } from './components.ts';
 
-/** The first group that has no quorum without the node. One that does not run here is judged by the directory. */
+/**
+ * Returns the first group that would have no quorum without the node `absent`. For a group that does not run on this
+ * node, it uses the members that the directory lists.
+ */
 export const groupThatNeeds = (
   { node, groups, directory, peers }: Components,
   absent: number,
@@ -25,7 +28,10 @@ export const groupThatNeeds = (
   return (here ?? elsewhere)?.groupIdx;
 };
 
-/** A replica that is still joining may have an old configuration, so only those that run count. */
+/**
+ * Whether a group that has this node as a voter lacks a quorum now. Only running replicas count, since a replica that
+ * is still joining may have an old configuration.
+ */
 export const lacksQuorumWithout = ({ groups }: Components, nodeId: number): boolean =>
   groups.all.some(
     ({ view: { configuration }, quorum, state }) =>
@@ -34,9 +40,13 @@ export const lacksQuorumWithout = ({ groups }: Components, nodeId: number): bool
       !quorumSystem(configuration).isQuorum(new Set(quorum.liveVoters)),
   );
 
-/** Names the first group that no returning node can give a quorum. The way out is the same for all such groups. */
+/**
+ * Returns a message about the first group that has lost its quorum for good, so that it would have none even if all
+ * nodes came back. One message is enough, since the remedy is the same for all such groups.
+ */
 export const lostQuorumLines = ({ groups }: Components): string[] => {
-  // A replica that is learning the log passes through configurations whose disks are long gone.
+  // Skip a replica that is still learning the log, since it passes through old configurations whose disks are long
+  // gone.
   const lost = groups.all.find(
     ({ quorum, view, isStopped }) => !isStopped && !view.isBehind && quorum.lostTo.length > 0,
   );

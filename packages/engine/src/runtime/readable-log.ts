@@ -11,7 +11,7 @@ export interface ReadableLog {
   readonly minChosen: number;
   /** The last instance that is chosen, and can be read. */
   readonly chosenUpTo: number;
-  /** The ids of the checkpoints from which the log continues. */
+  /** The ids of the checkpoints at which a replay can start, because the log continues from them without a gap. */
   readonly checkpoints: readonly string[];
   read(range: Omit<ReadRange, 'groupIdx'>): Promise<readonly LogRecord[]>;
 }

@@ -1,8 +1,8 @@
 /**
- * Whether this node serves, and whether it can be stopped without an interruption of service, for the admin port. Pure
- * functions from facts to reasons. A node judges by what it knows: which peers are up, with which disks, and how far
- * the members of the groups that it leads are. Groups led by other nodes are checked by their leaders when it is their
- * turn to be stopped.
+ * Decides, for the admin port, whether this node serves, and whether it can be stopped without interrupting the
+ * service. These are pure functions from facts to reasons. A node judges only by what it knows: which peers are up,
+ * with which disks, and how far the members have caught up in the groups that it leads. A group that another node leads
+ * is checked by that node, when its turn to be stopped comes.
  */
 
 import { quorumSystem, votersOf, type Configuration } from '@gaios/core';
@@ -36,7 +36,10 @@ export interface GroupFacts {
   readonly failedCheck?: string | undefined;
   readonly stall?: StallFacts | undefined;
   readonly lag?: LagFacts | undefined;
-  /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
+  /**
+   * Whether this node is a learner whose code is older than the version in force. It forwards calls, and needs a
+   * restart with newer code.
+   */
   readonly isOutdated?: boolean;
 }
 
@@ -44,13 +47,13 @@ export interface NodeFacts {
   readonly nodeId: number;
   readonly state: EngineStatus['state'];
   readonly groups: readonly GroupFacts[];
-  /** Says that the log's disk is too slow for calls to succeed, if it is. */
+  /** A message, if the disk of the log is too slow for calls to succeed. */
   readonly slowDisk?: string | undefined;
   /** How long the TLS certificates of this node and of its connected peers are still valid. */
   readonly certificates: readonly { readonly nodeId: number; readonly leftMs: number }[];
 }
 
-/** A certificate must outlast a restart, which may take this long. */
+/** The time that a restart may take. A certificate that expires sooner is a reason not to restart. */
 const RESTART_MS = 60_000;
 
 /** Merges equal reasons of several groups into one. */
@@ -70,7 +73,7 @@ class Reasons {
   }
 }
 
-/** Why this node would not serve calls now. Empty: it would. */
+/** Returns the reasons why this node would not serve calls now. An empty list means that it serves. */
 export const whyNotServing = ({ state, groups, slowDisk }: NodeFacts): Reason[] => {
   const reasons = new Reasons();
   addNodeState(reasons, state, slowDisk);
@@ -82,11 +85,15 @@ export const whyNotServing = ({ state, groups, slowDisk }: NodeFacts): Reason[] 
   return reasons.all;
 };
 
-/** Why calls should go to other nodes. Empty: no node is known to serve better, so a deployment may go on, too. */
+/**
+ * Returns the reasons why calls should go to other nodes. An empty list means that no other node is known to serve
+ * better, so a deployment may go on, too.
+ */
 export const whyNoTraffic = ({ state, groups, slowDisk }: NodeFacts): Reason[] => {
   const reasons = new Reasons();
   addNodeState(reasons, state, slowDisk);
-  // Every node is a member of group 0. So a node that reaches its quorum is not the one that is cut off.
+  // Use group 0 to tell whether this node is cut off. Every node is a member of group 0, so if this node reaches a
+  // quorum there, another group's missing quorum is not this node's fault.
   const isConnected = groups.some(({ groupIdx, hasQuorum }) => groupIdx === 0 && hasQuorum);
   for (const group of groups) {
     const { groupIdx, hasQuorum } = group;
@@ -100,17 +107,22 @@ export const whyNoTraffic = ({ state, groups, slowDisk }: NodeFacts): Reason[] =
   return reasons.all;
 };
 
-/** Why this node should not be stopped now. Empty: the others go on after a short handover. */
+/**
+ * Returns the reasons why this node should not be stopped now. An empty list means that the other nodes go on after a
+ * short handover.
+ */
 export const whyNotRestart = (facts: NodeFacts): Reason[] => {
   const reasons = new Reasons();
   addNodeState(reasons, facts.state);
   for (const group of facts.groups) {
     if (group.isOutdated === true) continue;
-    // A replica that has stopped for its code needs the restart, which brings other code.
+    // A replica that has stopped because its code gives other results is no reason to refuse. It needs the restart,
+    // which brings other code.
     const waits = group.forks?.some(
       ({ nodeId, reaction }) => nodeId === facts.nodeId && reaction === 'waits',
     );
-    // No stalled replica leads. The others still need the votes of this one.
+    // In a stall that the voters share, do not complain of the missing leader, since no stalled replica leads. But
+    // still check whether the others need this node's vote.
     if (sharesStall(group)) addMissed(reasons, facts.nodeId, { ...group, hasLeader: true });
     else if (waits === true) {
       if (group.hasLeader) addMissed(reasons, facts.nodeId, { ...group, forks: [], stall: undefined });
@@ -130,13 +142,16 @@ const addNodeState = (reasons: Reasons, state: EngineStatus['state'], slowDisk?:
   else if (slowDisk !== undefined) reasons.add({ code: 'DISK_SLOW', text: slowDisk });
 };
 
-/** A replica that has learned nothing yet does not know the quorum. It can only tell that nobody is there to learn from. */
+/**
+ * Whether the group lacks a quorum, so that no other node could serve it either. A replica that has learned nothing yet
+ * does not know the real voters, so it concludes this only if all voters that it knows are down.
+ */
 const servesNowhere = ({ hasQuorum, configuration, down }: GroupFacts): boolean =>
   !hasQuorum && (configuration.version > 0 || votersOf(configuration).every((id) => down.includes(id)));
 
 /**
- * Whether this node is held up by a stall that the voters share. That includes a learner that has not got as far as the
- * stall, since the group has no leader to tell it.
+ * Whether this node is held up by a stall that all voters have. That includes a learner that still counts as running.
+ * It has not reached the stalling entry, since the group has no leader to send it that entry.
  */
 const sharesStall = ({ stall, state }: GroupFacts): boolean =>
   stall !== undefined && (stall.isSharedHere || (stall.isEverywhere && state === 'running'));
@@ -158,7 +173,7 @@ const addLag = (reasons: Reasons, { groupIdx }: GroupFacts): void => {
   reasons.add({ code: 'MACHINE_LAGS', groupIdx, groups: 1, text });
 };
 
-/** Returns whether the group runs. */
+/** Adds a reason if the group is not running, and returns whether it is running. */
 const addGroupState = (reasons: Reasons, { groupIdx, state, reason }: GroupFacts): boolean => {
   if (state === 'running' || state === 'draining') return true;
   const because = reason === undefined ? '' : `: ${reason}`;
@@ -188,7 +203,8 @@ const addMissed = (reasons: Reasons, nodeId: number, group: GroupFacts): void =>
     const text = `without this node group ${groupIdx} has no quorum of live voters that have caught up`;
     reasons.add({ code: 'NO_QUORUM_WITHOUT', ...at, text });
   } else if (!isQuorum(withRoom(able)) && isQuorum(withRoom([nodeId, ...able]))) {
-    // If the group refuses commands already, a restart loses nothing, and may be needed to grow the volume.
+    // Object only if the group accepts commands with this node. If it refuses them already, a restart loses nothing,
+    // and may be needed to grow the volume.
     const text = `without this node group ${groupIdx} refuses commands, because the disk of node ${full.join(', ')} is nearly full`;
     reasons.add({ code: 'NO_QUORUM_WITHOUT', ...at, text });
   }
@@ -201,7 +217,10 @@ const addMissed = (reasons: Reasons, nodeId: number, group: GroupFacts): void =>
   }
 };
 
-/** Peers that have stopped for a fault of their own. Those with a shared one wait for their turn in a rolling restart. */
+/**
+ * Returns a reason for each peer that has stopped serving because of a fault of its own. Peers in a stall that the
+ * voters share are left out, since they only wait for their turn in a rolling restart.
+ */
 const stoppedPeers = ({ forks = [], stall }: GroupFacts, voters: readonly number[]): Reason[] => {
   const { nodeIds = [], alone = [] } = stall ?? {};
   const differing = forks

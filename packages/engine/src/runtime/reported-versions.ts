@@ -1,6 +1,7 @@
 /**
- * The last version of each group's master, or of its members, that this process has reported. A group that returns to
- * this node executes its log again, and its new replica does not know what the old one has reported.
+ * Remembers the last version of each group's master, or of its members, that this process has reported to the user, so
+ * that no change is reported twice. A group that returns to this node executes its log again, and its new replica does
+ * not know what the old one has reported.
  */
 
 import type { Group } from '../group/group.ts';
@@ -9,14 +10,17 @@ export type GroupAt = (groupIdx: number) => Pick<Group, 'bootstrap' | 'membershi
 
 export class ReportedVersions {
   readonly #groupAt: GroupAt;
-  /** Versions begin anew in each incarnation of a group, and may go back when a repair gives the group a new gid. */
+  /**
+   * The last reported versions, by group index. They are kept for each incarnation (`life`) and gid, since versions
+   * begin anew in each incarnation, and may go back when a repair gives the group a new gid.
+   */
   readonly #groups = new Map<number, { readonly life: number; readonly byGid: Map<number, number> }>();
 
   constructor(groupAt: GroupAt) {
     this.#groupAt = groupAt;
   }
 
-  /** Returns false if this version or a later one was reported before. */
+  /** Records a version as reported. Returns false if this version or a later one was reported before. */
   add(groupIdx: number, version: number, group = this.#groupAt(groupIdx)): boolean {
     if (group === undefined) return true;
     const { life } = group.bootstrap;

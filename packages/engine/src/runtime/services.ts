@@ -1,4 +1,7 @@
-/** What the engine tells the services above it (packages/services). It knows nothing else of them. */
+/**
+ * The interface between the engine and the services above it (packages/services). The engine knows the services only
+ * through these types.
+ */
 
 import type { ForwardMessage } from '@gaios/proto';
 import type { Identity, StateMachine } from '@gaios/sm-base';
@@ -11,7 +14,7 @@ import type { GroupShared } from '../group/types.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Peers } from '../peers/peers.ts';
 
-/** What the services are made from. */
+/** The parts of the engine that the services get when they are created. */
 export interface ServicesContext<G extends ServedGroup = ServedGroup> extends NodeContext {
   readonly peers: Pick<Peers, 'liveness' | 'sender' | 'has'>;
   readonly lag: Pick<MachineLag, 'peerLags'>;
@@ -21,19 +24,28 @@ export interface ServicesContext<G extends ServedGroup = ServedGroup> extends No
     DirectoryManager,
     'entryOf' | 'exists' | 'awaitsBootstrap' | 'absence' | 'startGroups' | 'show' | 'keep' | 'compared'
   >;
-  /** A machine has a new version from this instance on, so its group needs a checkpoint. */
+  /** Tells the engine that a machine has a new version from this instance on, so that its group needs a checkpoint. */
   readonly upgraded: (groupIdx: number, instanceId: number) => void;
-  /** The log up to this instance should not be replayed again, for example because that is slow. */
+  /**
+   * Asks for a checkpoint that covers this instance, so that the log up to there is not replayed again, for example
+   * because that is slow.
+   */
   readonly wantsCheckpoint: (groupIdx: number, instanceId: number) => void;
   readonly checkpointsOf: (groupIdx: number) => CheckpointStatus | undefined;
 }
 
 export interface Services {
-  /** Called with the machines of a group that is about to start. Throws to refuse them. */
+  /**
+   * Gives the services the machines of a group that is about to start, and returns the machines that the group is to
+   * run. It throws to refuse them.
+   */
   take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[];
   /** The services' own machines, which have reserved ids. */
   readonly builtIn: GroupShared['builtIn'];
-  /** A group that is about to start loads and executes nothing until this resolves. Undefined: it need not wait. */
+  /**
+   * Returns a promise if a starting group must wait for machines, and otherwise undefined. The group loads and executes
+   * nothing until the promise resolves.
+   */
   hasAllMachines(groupIdx: number): Promise<undefined> | undefined;
   started(group: ControlledGroup): void;
   /**
@@ -46,7 +58,9 @@ export interface Services {
     values: readonly Uint8Array[],
     options: Pick<ProposeOptions, 'signal' | 'minVersion' | 'place'> & { readonly timeoutMs: number },
   ): Promise<unknown> | undefined;
-  /** The same for a user's query. It is refused if its slot has two owners. */
+  /**
+   * Decides whether a user's query may run, in the same way as `admit`. A query is refused if its slot has two owners.
+   */
   admitRead(
     group: ServedGroup,
     smId: number,
@@ -55,8 +69,9 @@ export interface Services {
   /** The group has executed something, or its leader may have changed. */
   changed(groupIdx: number): void;
   /**
-   * Balancing is about to hand the group over. Lets the master's work come to an end, and begins no more until `signal`
-   * aborts. Undefined if there is nothing to wait for. After the abort, the promise may stay pending.
+   * Is called before the balancer hands the group over. It lets the master's running work finish, and starts no new
+   * work until `signal` aborts. Returns undefined if there is nothing to wait for. After the abort, the promise may
+   * stay pending.
    */
   finishWork(groupIdx: number, signal: AbortSignal): Promise<void> | undefined;
   readonly mayLag: GroupShared['listener']['mayLag'];
@@ -71,6 +86,6 @@ export interface Services {
   drain(drainMs: number): Promise<void> | undefined;
   /** Refuses further requests, and calls `shutdown`, which closes the engine. */
   close(shutdown: () => Promise<void>): Promise<void>;
-  /** Closes the files of the machines that were taken. */
+  /** Closes the files of the machines that were passed to `take`. */
   release(): void;
 }

@@ -26,7 +26,7 @@ export class Shutdown {
     this.#components = components;
   }
 
-  /** Call this when a turn has ended or a group is gone: there may be no waiting calls any more. */
+  /** Lets `close` go on if no calls are waiting any more. Call this when a turn has ended or a group is gone. */
   check(): void {
     if (this.#onQuiet !== undefined && this.#isQuiet()) this.#onQuiet();
   }
@@ -52,7 +52,7 @@ export class Shutdown {
       peers.liveness.stopCleanly(),
       node.options.tuning.heartbeatIntervalMs * CLEAN_STOP_BEATS,
     );
-    // One more turn, which sends the last messages.
+    // Run one more turn of the driver, which sends the last messages.
     await new Promise<void>((resolve) => {
       driver.begin();
       node.clock.defer(() => node.clock.defer(resolve));
@@ -97,8 +97,8 @@ export class Shutdown {
   }
 
   /**
-   * Hands all groups that this node leads to others, without elections. Groups that nobody takes are released when they
-   * close.
+   * Hands all groups that this node leads over to other nodes, so that they need no elections. If no node takes a
+   * group, this node gives up its lead when the group closes.
    */
   async #handOver(): Promise<void> {
     const { groups, node } = this.#components;
@@ -111,7 +111,10 @@ export class Shutdown {
     }
   }
 
-  /** A machine that is still at work after the wait is closed when that work ends. */
+  /**
+   * Waits a limited time for the machines to close, and warns of those that are still working. Such a machine is closed
+   * when its work ends.
+   */
   async #machinesClosed(): Promise<void> {
     const { checkpoints, node } = this.#components;
     const mustClose = [...checkpoints.closing.keys()].some((each) => each.mustClose);

@@ -49,7 +49,10 @@ export const groupStatus = <Machines>(
   };
 };
 
-/** `certificateExpiresMs`: of this node; undefined without TLS. */
+/**
+ * Gathers the facts about this node, and judges its readiness. `certificateExpiresMs` is when this node's certificate
+ * expires, or undefined without TLS.
+ */
 export const readinessOf = (
   { node, groups, stalls, lag, directory, driver, peers, space, autopilot }: Components,
   state: EngineStatus['state'],
@@ -61,7 +64,8 @@ export const readinessOf = (
   const facts = {
     nodeId: node.nodeId,
     state,
-    // Other nodes would serve no better if their disks are as slow, or if they need this one.
+    // When asked about traffic, report a slow disk only if the other nodes would serve better. They would not if their
+    // disks are as slow, or if they need this node for a quorum.
     slowDisk: slowDisk !== undefined && forTraffic && !peers.liveness.disks.isOutrun ? undefined : slowDisk,
     groups: groups.all
       .filter((group) => !directory.isIncoming(group) && !directory.awaitsBootstrap(group.groupIdx))
@@ -81,14 +85,15 @@ export const readinessOf = (
   return { ready: reasons.length === 0, reasons };
 };
 
-/** What matters to somebody who wants to stop this node. */
+/** Gathers the facts about one group that the readiness checks need. */
 const groupFacts = (group: Group): GroupFacts => {
   const { groupIdx, state, leads, quorum } = group;
   const { configuration } = group.view;
   const { down } = quorum;
   const behind = group.replica.laggards().filter((nodeId) => !down.includes(nodeId));
   const { forks, comparison } = group.audit;
-  // A node that is given a further replica goes on serving its other groups.
+  // Ignore the startup check of a replica that was added while the node ran, so that the node stays ready and goes on
+  // serving its other groups.
   const compared = {
     forks: forks.status,
     isUnderCheck: comparison.schedule.isUnderCheck || (!group.isAdded && group.isUnderCheck),

@@ -1,4 +1,7 @@
-/** Reports a change to the user's callback, and then as an event. Keeps the promises of the callbacks (`engine-options.ts`). */
+/**
+ * Reports each change to the user's callback, and then as an event. It provides the guarantees that `engine-options.ts`
+ * documents for the callbacks.
+ */
 
 import type { Clock } from '@gaios/sm-base';
 import type { Telemetry } from '../api/telemetry.ts';
@@ -8,9 +11,12 @@ import type { GroupCallbacks } from './group-lifecycle.ts';
 import { ReportedVersions, type GroupAt } from './reported-versions.ts';
 
 export interface UserCallbacks extends Omit<GroupCallbacks, 'typedMachines'> {
-  /** `Node.run` is about to resolve. The program has the node in the next round of the event loop. */
+  /**
+   * Schedules `release` for the next round of the event loop, when the program has the node. Call it just before
+   * `Node.run` resolves.
+   */
   nodeRuns(clock: Pick<Clock, 'defer'>): void;
-  /** The program has the node. Makes the calls that have waited for that. Does nothing the second time. */
+  /** Makes the calls that were put off until the program has the node. A second call does nothing. */
   release(): void;
 }
 
@@ -19,7 +25,8 @@ export const userCallbacks = (
   telemetry: Telemetry,
   groupAt: GroupAt,
 ): UserCallbacks => {
-  // A master's program asks the node before it acts. The others tell what a program may need as soon as `Node.run` resolves.
+  // `onMasterChange` is put off during the start, since a program that becomes master asks the node before it acts. The
+  // other two callbacks are tried at once, since a program may need their news as soon as `Node.run` resolves.
   const onMaster = new Callback('onMasterChange', options.onMasterChange?.bind(options), telemetry, 'held');
   const onMembership = new Callback(
     'onMembershipChange',

@@ -1,4 +1,7 @@
-/** The default rates of writing and sending checkpoints. A limit protects commands, so it rises when there are few of them. */
+/**
+ * A token bucket that sets the default rates for writing and sending checkpoints. The limit exists to protect commands,
+ * so it rises while the node executes few commands.
+ */
 
 import { TokenBucket, type Time } from '@gaios/checkpoint';
 
@@ -9,8 +12,9 @@ interface LogAmount {
 
 const MiB = 1024 * 1024;
 /**
- * The amount of log per second at which a node counts as busy, and keeps to the lowest rate. Writing delays the syncs of
- * the log, so a single caller on a slow disk, who then gets few calls through, must still count as busy.
+ * How much log a node must execute per second to count as busy, and so to keep to the lowest rate. The threshold for
+ * writing is low, because writing a checkpoint delays the syncs of the log. A single caller on a slow disk then gets
+ * few calls through, and must still count as busy.
  */
 export const BUSY = {
   checkpointSendBytes: { instances: 200, bytes: 8 * MiB },
@@ -18,7 +22,10 @@ export const BUSY = {
 } as const;
 const SPEED_UP_MAX = 32;
 const SAMPLE_MS = 250;
-/** An average over a longer time may hide a load that has just begun. */
+/**
+ * If the last sample is older than this, the node is assumed to be busy. An average over a longer time may hide a load
+ * that has just begun.
+ */
 const STALE_MS = 2_000;
 
 export class AdaptiveBucket extends TokenBucket {
@@ -28,7 +35,7 @@ export class AdaptiveBucket extends TokenBucket {
   readonly #executed: () => readonly LogAmount[];
   #last = { atMs: -Infinity, busyMs: 0 };
 
-  /** `executed` gives the totals of each group. */
+  /** `executed` returns, for each group, how many instances and bytes it has executed in total. */
   constructor(
     time: Time,
     { lowest, burst, busy }: { readonly lowest: number; readonly burst: number; readonly busy: LogAmount },
@@ -48,7 +55,7 @@ export class AdaptiveBucket extends TokenBucket {
       let busyMs = 0;
       for (const { instances, bytes } of this.#executed())
         busyMs += 1000 * (instances / this.#busy.instances + bytes / this.#busy.bytes);
-      // `abs`, because the total falls when a group leaves this node.
+      // Take the absolute difference, because the total falls when a group leaves this node.
       const load = spanMs > STALE_MS ? 1 : Math.min(1, Math.abs(busyMs - this.#last.busyMs) / spanMs);
       this.setRate(this.#lowest * Math.min(SPEED_UP_MAX, 1 / load));
       this.#last = { atMs, busyMs };

@@ -1,7 +1,10 @@
-/** What all groups of a node may hold together, in units of the limit of one group. */
+/** All groups of a node together may hold this many times the limit of one group. */
 const GROUPS = 4;
 
-/** The bytes that the queues of one kind hold in all groups of a node. Without it, their limits would add up. */
+/**
+ * Counts the bytes in the queues of one kind, over all groups of a node, against a common limit. Without it, the limits
+ * of the single groups would add up.
+ */
 export class ByteBudget {
   used = 0;
   readonly #max: number;

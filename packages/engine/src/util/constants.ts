@@ -8,13 +8,17 @@ const constants = new WeakSet<object>();
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /**
- * Whether an object is frozen at every depth. `changeable` has the frozen objects that were found to contain something
- * changeable, and gets more of them. Pass the same set for all parts of one value, so that no part is examined twice.
+ * Whether an object is frozen at every depth. `changeable` caches the objects that were found to be changeable or to
+ * contain something changeable, and this function adds to it. Pass the same set for all parts of one value, so that no
+ * part is examined twice.
  */
 export const isConstant = (root: object, changeable: Set<object>): boolean => {
   if (constants.has(root)) return true;
   if (changeable.has(root)) return false;
-  /** Each object that is reached, with the objects that contain it. The loop also visits those that it adds. */
+  /**
+   * Maps each object that is reachable from `root` to the objects that contain it. The loop below also visits the keys
+   * that it adds.
+   */
   const holders = new Map<object, object[]>([[root, []]]);
   const found = new Set<object>();
   for (const object of holders.keys()) {
@@ -36,13 +40,15 @@ const frozenParts = (object: object): object[] | undefined => {
   if (hasContents || !Object.isFrozen(object)) return undefined;
   const parts: unknown[] = [];
   if (types.isMap(object) || types.isSet(object)) {
-    // `Object.freeze` leaves the entries open. Libraries such as Immer also replace the methods that change them.
+    // Treat a frozen map or set as changeable, since `Object.freeze` does not protect its entries. The exception is one
+    // whose `delete` was replaced, as libraries such as Immer do with all methods that change it.
     if (!Object.hasOwn(object, 'delete')) return undefined;
     for (const entry of object.entries()) parts.push(...entry);
   }
   for (const key of Reflect.ownKeys(object)) {
     const property = Reflect.getOwnPropertyDescriptor(object, key)!;
-    // A getter may show a state that changes. V8 gives each error a getter for its stack.
+    // Treat an object with a getter as changeable, since the getter may return changing state. `stack` is exempt,
+    // because V8 gives each error a getter for it.
     if (property.get !== undefined && key !== 'stack') return undefined;
     parts.push(property.value);
   }

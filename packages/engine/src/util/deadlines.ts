@@ -6,7 +6,7 @@
 import { sleep } from '@gaios/checkpoint';
 import { Heap, type Clock, type Timer } from '@gaios/sm-base';
 
-/** Something with a deadline. `dueMs` and `heapIndex` belong to `Deadlines`. */
+/** An object with a deadline. Only `Deadlines` may write its `dueMs` and `heapIndex`. */
 export interface Due {
   dueMs: number;
   /** Position in the heap; -1: no deadline is set. */
@@ -44,31 +44,35 @@ export class Deadlines {
     this.#heap.remove(due);
   }
 
-  /** Nothing becomes due after this. */
+  /** Cancels the timer for good. No `onDue` is called after this. */
   close(): void {
     this.#closed = true;
     this.#timer?.cancel();
     this.#timer = undefined;
   }
 
-  /** Never moves the timer to a later time: firing too early is cheaper than a new timer for each change. */
+  /**
+   * Sets the timer for the earliest deadline. It never moves the timer to a later time, since firing too early is
+   * cheaper than a new timer for each change.
+   */
   #arm(): void {
     const firstMs = this.#heap.firstRank;
     if (this.#closed || firstMs >= this.#timerMs) return;
     this.#timer?.cancel();
     this.#timerMs = firstMs;
-    // Rounded up to whole milliseconds. Otherwise a timer that fires a fraction too early would be set again and again.
+    // Round the delay up to whole milliseconds. Otherwise a timer that fires a fraction too early would be set again
+    // and again.
     const delayMs = Math.max(0, Math.ceil(firstMs - this.#clock.monotonicMs()));
     this.#timer = this.#clock.setTimer(delayMs, () => this.#fire());
   }
 
   #fire(): void {
     this.#timer = undefined;
-    // Keeps `#arm` from setting a timer while deadlines fire. It is called at the end.
+    // Keep `#arm` from setting a timer while the deadlines fire. This method calls `#arm` once at its end.
     this.#timerMs = -Infinity;
     const nowMs = this.#clock.monotonicMs();
-    // Limited to the number of deadlines that are set now. Whatever becomes due again at once waits for the next timer,
-    // so that this loop always ends.
+    // Fire at most as many deadlines as are set now, so that this loop always ends. A deadline that becomes due again
+    // at once may have to wait for the next timer.
     for (let budget = this.#heap.size; budget > 0 && !this.#closed; budget--) {
       const { first } = this.#heap;
       if (first === undefined || first.dueMs > nowMs) break;
@@ -80,7 +84,7 @@ export class Deadlines {
   }
 }
 
-/** Never resolves if the node closes first, and leaves no timer behind then. */
+/** Resolves after `ms`. If the node closes first, the promise never resolves, and no timer is left behind. */
 export const delay = (
   { clock, deadlines }: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly deadlines: Deadlines },
   ms: number,

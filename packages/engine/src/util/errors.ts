@@ -2,13 +2,16 @@
 
 import { GaiosError, InvariantViolation } from '@gaios/sm-base';
 
-/** The reason why a group or node has stopped, for people. Used for both status and errors, so that they agree. */
+/**
+ * Returns the text of an error, as the reason why a group or node has stopped. Both the status and error messages use
+ * it, so that they agree.
+ */
 export const reasonOf = (error: unknown): string => {
   if (error instanceof InvariantViolation) return `internal error: ${error.message}`;
   try {
     return String(error instanceof Error ? (error.message as unknown) : error);
   } catch {
-    // A machine may throw anything, such as an object without a prototype.
+    // The conversion to a string can fail, since a machine may throw anything, such as an object without a prototype.
     return 'an error without a message';
   }
 };
@@ -23,8 +26,9 @@ export const notExecuted = (error: unknown): unknown => {
 const CAUSES_MAX = 8;
 
 /**
- * For an error that is kept. Until its `stack` is first read, V8 keeps the frames, and so every object and closure that was at
- * work in them, such as a whole snapshot.
+ * Reads the `stack` of an error and of its causes, so that the error can be kept without holding on to memory. Until
+ * `stack` is first read, V8 keeps the stack frames, and with them every object and closure that they used, such as a
+ * whole snapshot.
  */
 export const withoutFrames = <T>(error: T): T => {
   let each: unknown = error;
@@ -35,7 +39,10 @@ export const withoutFrames = <T>(error: T): T => {
 
 /** The errors for a lack of file descriptors. Only opening a file fails with them. */
 export const NO_DESCRIPTOR: readonly unknown[] = ['EMFILE', 'ENFILE'];
-/** SQLite does not say why it cannot open a file. */
+/**
+ * The error codes that may mean a temporary lack of descriptors or memory. `SQLITE_CANTOPEN` is among them, since
+ * SQLite does not say why it cannot open a file.
+ */
 const SHORTAGES = [...NO_DESCRIPTOR, 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'SQLITE_CANTOPEN', 'SQLITE_NOMEM'];
 
 /** Whether the error, or one of its causes, is a lack of descriptors or memory that may pass. */

@@ -9,26 +9,35 @@ import { limited } from './with-timeout.ts';
 
 /** After a hash, a node asks for no other hash for this many times as long as the hash took. */
 const GAP_FACTOR = 10;
-/** How long the startup checks of a node may take without a gap, in limits of one hash. */
+/** The startup checks of a node may run back to back for this many times the time limit of one hash. */
 export const CHECK_LIMITS = 2;
 
 export interface Asker {
-  /** Asks for a round, and resolves when this node has executed it. Never rejects. */
+  /**
+   * Proposes a round in which the replicas hash and compare their states, and resolves when this node has executed it.
+   * Never rejects.
+   */
   ask(): Promise<void>;
 }
 
 export class HashTurns implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  /** The smIds of the machines whose hash is neither quick nor can be given up. No group of this node takes it again. */
+  /**
+   * The smIds of the machines whose hash is slow and cannot be interrupted. No group of this node hashes these machines
+   * again.
+   */
   readonly leftOut = new Set<number>();
   readonly #clock: Clock;
   readonly #deadlines: Deadlines;
-  /** In the order of their turns. A group is here at most once. */
+  /** The groups that wait to ask for a round of hashes, in the order of their turns. A group is here at most once. */
   readonly #waiting = new Set<Asker>();
   #gapEndsMs = -Infinity;
   #isAsking = false;
-  /** Ends with the last check. A group waits here at most once. */
+  /**
+   * The chain of the startup checks, which resolves when the last queued check has had its turn. A group is in the
+   * chain at most once.
+   */
   #checks = Promise.resolve();
   #checkGapEndsMs = -Infinity;
 
@@ -47,9 +56,9 @@ export class HashTurns implements Due {
   }
 
   /**
-   * Runs the startup checks of the groups one after the other (audits/bytes/startup-check.ts). A rollout waits for them, so they keep no gaps
-   * between them. Instead, `hasTime` is false while they have used up their time. A check that is slow does not hold up the next.
-   * Resolves when the next may begin.
+   * Queues the startup check of a group (audits/bytes/startup-check.ts). The checks run one after the other, without
+   * gaps, since a rollout waits for them. Instead of a gap, `run` gets `hasTime` as false while the checks have used up
+   * their time. A check that exceeds its time does not hold up the next. Resolves when the next check may begin.
    */
   addCheck(run: (hasTime: boolean) => Promise<void>, limitMs: number): Promise<void> {
     const turn = async (): Promise<void> => {
@@ -63,12 +72,18 @@ export class HashTurns implements Due {
     return (this.#checks = this.#checks.then(turn));
   }
 
-  /** Whether the node has just hashed for longer than this. That happens if it catches up, or if several peers ask at once. */
+  /**
+   * Whether the node has just spent more than `ms` on hashes. That happens if it catches up, or if several peers ask
+   * for hashes at once.
+   */
   hasJustSpent(ms: number): boolean {
     return this.#gapEndsMs - this.#clock.monotonicMs() > GAP_FACTOR * ms;
   }
 
-  /** All members end a hash at about the same time. Each has another `rank`, so that they do not ask at the same time next. */
+  /**
+   * Records that a hash has ended, and puts off this node's next request for one. All members end a hash at about the
+   * same time. Each has a different `rank`, which lengthens its gap, so that they do not all ask at the same time.
+   */
   hashed(tookMs: number, rank: number): void {
     this.#gapEndsMs = Math.max(this.#gapEndsMs, this.#clock.monotonicMs()) + (GAP_FACTOR + rank) * tookMs;
     this.#arm();

@@ -11,22 +11,25 @@ import { isConstant, isObject } from './constants.ts';
 /** Up to this length, listing the keys of an array is the faster way to find properties beside its elements. */
 const SHORT_ARRAY = 16;
 
-/** Finds a private field that the author of a class, or a compiler, keeps in a `WeakMap`. */
+/** Matches the source of a class whose private fields are kept in a `WeakMap`, by its author or by a compiler. */
 const FIELD_IN_WEAK_MAP = /\.get\(this\)|_private(Get|Add)\(|_class_?private_?field/i;
 
-/** Finds each private name in the source of a class, with the dot of a use or the `static` of a declaration. */
+/**
+ * Matches each private name in the source of a class. The first group captures a preceding dot, which marks a use, or a
+ * preceding `static`.
+ */
 const PRIVATE_NAME = /(\.|\bstatic[\s*]*(?:(?:async|get|set)[\s*]*)?)?(#[\p{ID_Continue}$]+)/gu;
 
-/** The properties that every emitter has. */
+/** The names of the properties that every `EventEmitter` has. */
 const EMITTER_KEYS = new Set(Object.keys(new EventEmitter()));
 
 type Fields = Record<PropertyKey, unknown>;
 
 /** Takes the place of a result that contains an instance with private fields, which nothing can copy. */
 export class Uncopyable {
-  /** The cause, and the step to take. */
+  /** The error message, which says why the result cannot be copied and what to do about it. */
   readonly detail: string;
-  /** A handle recognizes the error by this fact, and gives its own advice. */
+  /** The facts of the error. A handle recognizes the error by `className`, and gives its own advice. */
   readonly facts: { readonly className: string };
 
   constructor(className: string) {
@@ -50,12 +53,15 @@ const copy = (value: unknown, copiesInstances: boolean): unknown => {
   try {
     return new Copying(value, copiesInstances).run();
   } catch {
-    // A getter or a proxy has thrown, so this is no plain data.
+    // Return the value without a copy. A getter or a proxy has thrown, so it is not plain data.
     return value;
   }
 };
 
-/** Works through a list, since a result may be deeper than the stack. */
+/**
+ * Makes one deep copy. It works through a list instead of recursing, since a deeply nested result would overflow the
+ * stack.
+ */
 class Copying {
   readonly #original: object;
   readonly #copiesInstances: boolean;
@@ -73,7 +79,7 @@ class Copying {
 
   run(): object {
     if (this.#root !== this.#original) this.#fill(this.#root, this.#original);
-    // The loop also reaches the copies that are added meanwhile.
+    // Fill the nested copies. The loop also visits those that `#fill` adds to the map meanwhile.
     if (this.#copies !== undefined) for (const [original, made] of this.#copies) this.#fill(made, original);
     return this.#uncopyable ?? this.#root;
   }
@@ -102,7 +108,7 @@ class Copying {
       if (hasMore) this.#addProperties(made, original, Object.keys(original));
       return;
     }
-    // The methods of a subclass may do more than add an entry.
+    // Use the methods of `Map` and `Set` themselves, since a subclass may override them to do more than add an entry.
     if (types.isMap(made))
       for (const [key, item] of Map.prototype.entries.call(original))
         Map.prototype.set.call(made, this.#copyOf(key), this.#copyOf(item));
@@ -121,7 +127,10 @@ class Copying {
     }
   }
 
-  /** Gives the copy those of the original's properties that it lacks. A getter is called now, since it may read the state. */
+  /**
+   * Copies the properties among `keys` that the copy still lacks. A getter is called now, and its value is stored,
+   * since it may read the machine's state, which changes later.
+   */
   #addProperties(made: object, original: object, keys: readonly PropertyKey[]): void {
     for (const key of keys) {
       if (Object.hasOwn(made, key)) continue;
@@ -142,9 +151,13 @@ class Copying {
   }
 }
 
-/** The value may come from another realm, so its class is judged by its chain of prototypes. */
+/**
+ * Whether the value is an instance of a user's class, and not of a built-in one. It examines the chain of prototypes
+ * instead of using `instanceof`, since the value may come from another realm.
+ */
 const isOfUsersClass = (value: object, prototype: object): boolean => {
-  // `Array.prototype` is an array, and the prototype of a subclass is not.
+  // Recognize a subclass of `Array` by its prototype: `Array.prototype` is itself an array, and the prototype of a
+  // subclass is not.
   if (Array.isArray(value)) return !Array.isArray(prototype);
   if (types.isTypedArray(value))
     return prototype !== Buffer.prototype && !Object.hasOwn(prototype, 'BYTES_PER_ELEMENT');
@@ -155,16 +168,20 @@ const isOfUsersClass = (value: object, prototype: object): boolean => {
   if (types.isNativeError(value)) return true;
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (tag === 'Object') return true;
-  // The other classes of JavaScript and Node.js, such as `Promise` and `URL`, have a tag, and are global or show no fields.
+  // The value has a `Symbol.toStringTag`, as do the other classes of JavaScript and Node.js, such as `Promise` and
+  // `URL`. Those are global or show no fields, so count it as a user's class only if neither applies.
   return !(tag in globalThis) && Object.keys(value).length > 0 && !hasPrivateFields(prototype);
 };
 
-/** Copies the elements of an array or bytes, and nothing of a map or set. Returns undefined for a value of another kind. */
+/**
+ * Makes a shallow copy of a built-in value. An array or bytes are copied with their elements, while a map or set starts
+ * empty. Returns undefined for a kind of value that is not copied.
+ */
 const shallowCopy = (value: object, prototype: object): object | undefined => {
   if (Array.isArray(value)) return Array.isArray(prototype) ? value.slice() : Array.from(value);
   if (types.isTypedArray(value)) {
     if (types.isSharedArrayBuffer(value.buffer)) return value;
-    // The `slice` of a Buffer would make no copy.
+    // Avoid the `slice` of a Buffer, which returns a view instead of a copy.
     return Buffer.isBuffer(value) ? Buffer.from(value) : Uint8Array.prototype.slice.call(value);
   }
   if (types.isMap(value)) return new Map();
@@ -174,7 +191,7 @@ const shallowCopy = (value: object, prototype: object): object | undefined => {
   return Object.hasOwn(prototype, 'hasOwnProperty') ? { ...value } : undefined;
 };
 
-/** An object of the same class, without the properties. Its constructor does not run. */
+/** Makes an object of the same class as `value`, without its properties. The class's constructor does not run. */
 const shallowInstance = (value: object, prototype: object): object => {
   if (types.isNativeError(value)) {
     const error = new Error();
@@ -186,8 +203,9 @@ const shallowInstance = (value: object, prototype: object): object => {
 };
 
 /**
- * Whether an instance stays the same object. Callers compare an error without nested data, an instance without any
- * data, and a static member of its own class with `===`. A copy of a stream or of a bare emitter would get no events.
+ * Whether an instance is passed to the caller as it is, without a copy. That applies to values that callers compare
+ * with `===`: an error without nested data, an instance without any data, and a static member of its own class. It also
+ * applies to a stream or a bare emitter, whose copy would get no events.
  */
 const isShareable = (value: object): boolean => {
   if (types.isNativeError(value)) return !Object.values(value).some(isObject);
@@ -202,7 +220,7 @@ const isShareable = (value: object): boolean => {
   );
 };
 
-/** By prototype, whether the class or one of its base classes has private fields. */
+/** Caches, for each prototype, whether its class or one of its base classes has private fields. */
 const privateFields = new WeakMap<object, boolean>();
 
 const hasPrivateFields = (prototype: object | null): boolean => {
@@ -218,14 +236,20 @@ const hasPrivateFields = (prototype: object | null): boolean => {
   return has;
 };
 
-/** Whether the source of a class both declares and uses a private member that is not static. A text seldom does both. */
+/**
+ * Whether the source of a class has a private member that is not static. The name must be both declared and used, since
+ * a `#name` in a string or comment seldom appears in both forms.
+ */
 const declaresPrivateFields = (source: string): boolean => {
   const names = [...source.matchAll(PRIVATE_NAME)];
   const used = new Set(names.filter(([, before]) => before === '.').map(([, , name]) => name));
   return FIELD_IN_WEAK_MAP.test(source) || names.some(([, before, name]) => !before && used.has(name));
 };
 
-/** Whether an array has more than its elements, as the match of a regular expression does. */
+/**
+ * Whether an array has properties besides its elements, as the result of a regular expression's `exec` does. `elements`
+ * is a copy of only the elements.
+ */
 const hasProperties = (array: ArrayLike<unknown>, elements: ArrayLike<unknown>): boolean =>
   array.length <= SHORT_ARRAY
     ? Object.keys(array).length !== array.length

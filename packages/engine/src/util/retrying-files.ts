@@ -1,6 +1,6 @@
 /**
- * Waits out a shortage of descriptors or kernel memory, by repeating the call that was refused. Such a refusal says
- * nothing about the data, so nothing above this port should take it for damage or for a failed disk.
+ * Wraps a `FileSystem`, and retries the calls that fail for a lack of file descriptors or kernel memory. Such a failure
+ * says nothing about the data, so the callers should not see it and take it for damage or for a failed disk.
  */
 
 import {
@@ -17,7 +17,9 @@ import { sleep } from './sleep.ts';
 const RETRY_MS = 100;
 
 export class PatientFiles implements FileSystem {
-  /** How long a call waits before it fails after all. A change also applies to calls that are waiting. */
+  /**
+   * How long a call keeps retrying before it fails after all. A change also applies to calls that are already retrying.
+   */
   patienceMs: number;
   readonly #inner: FileSystem;
   readonly #clock: Clock;
@@ -63,7 +65,10 @@ export class PatientFiles implements FileSystem {
     return this.#call(() => this.#inner.remove(path));
   }
 
-  /** A sync that has failed is never repeated, since the second one may succeed without having written anything. */
+  /**
+   * Syncs a folder, and retries only if the folder could not be opened. A failed sync itself is never repeated, since
+   * the second one may succeed without having written anything.
+   */
   syncFolder(path: string): Promise<void> {
     return this.#call(() => this.#inner.syncFolder(path), NO_DESCRIPTOR);
   }

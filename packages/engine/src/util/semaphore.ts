@@ -9,7 +9,10 @@ export class Semaphore {
     this.#max = max;
   }
 
-  /** `pass` lets the next task begin before this one has ended. */
+  /**
+   * Runs `work` as soon as a place is free. `work` may call `pass` to free its place early, so that the next task
+   * begins before this one has ended.
+   */
   async take<T>(work: (pass: () => void) => Promise<T>): Promise<T> {
     if (this.#underWay >= this.#max) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     else this.#underWay++;

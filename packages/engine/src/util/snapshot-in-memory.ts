@@ -21,14 +21,20 @@ export interface SnapshotInMemory {
 interface Reading {
   readonly groupIdx: number;
   readonly at: StateContext;
-  /** The caller ends their work afterwards, which ends a snapshot that is still being read. */
+  /**
+   * The `Slices` for the machine. The caller ends their `SlicedWork` afterwards, which aborts a snapshot that is still
+   * being read.
+   */
   readonly slices: Slices;
   readonly clock: Clock;
   readonly timeoutMs: number;
   readonly bytesMax?: number;
 }
 
-/** Rejects with what the machine throws, and if the snapshot is too large or takes too long. */
+/**
+ * Reads a machine's snapshot into memory. Rejects with what the machine throws, and if the snapshot is too large or
+ * takes too long.
+ */
 export const readSnapshot = async (
   machine: SnapshotStateMachine,
   { groupIdx, at, slices, clock, timeoutMs, bytesMax = SNAPSHOT_BYTES_MAX }: Reading,
@@ -50,7 +56,7 @@ export const readSnapshot = async (
     return { groupIdx, pieces, at };
   } catch (error) {
     isGivenUp = true;
-    // The snapshot has failed already, whatever this does.
+    // Abort the snapshot, and ignore any error from that, since the first error is the one to report.
     Promise.resolve()
       .then(() => snapshot.abort())
       .catch(() => {});
@@ -58,7 +64,10 @@ export const readSnapshot = async (
   }
 };
 
-/** `instanceId` is that of the state in the snapshot. Rejects as `loadSnapshot` does. */
+/**
+ * Loads a snapshot from memory back into its machine. `instanceId` is the instance at which the snapshot was taken.
+ * Rejects as `loadSnapshot` does.
+ */
 export const loadAgain = (
   machine: SnapshotStateMachine,
   { groupIdx, pieces, at }: SnapshotInMemory,

@@ -1,10 +1,11 @@
-/** Limits how long a caller waits for work that goes on without it. */
+/** Limits how long a caller waits for a promise. The work behind the promise is not cancelled. */
 
 import { GaiosError, type Clock } from '@gaios/sm-base';
 
 /**
- * Marks options whose `timeoutMs` limits only the time without progress. Defaults have it, and a limit that a user has
- * set does not. It is a symbol, so that it passes through the public calls without being one of their options.
+ * Marks options whose timeout restarts whenever the work makes progress. Default timeouts have this mark, and a
+ * `timeoutMs` that a user has set does not. It is a symbol, so that it passes through the public calls without being
+ * one of their options.
  */
 export const BY_PROGRESS = Symbol('byProgress');
 
@@ -14,10 +15,13 @@ export const isByProgress = (options: object): boolean =>
 export interface Limits {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** Asked when the time is up: how much longer to wait, since the work has made progress. */
+  /**
+   * Is called when the time is up. It returns how much longer to wait because the work has made progress, or 0 to time
+   * out.
+   */
   readonly moreMs?: () => number;
   readonly timeoutError?: () => GaiosError;
-  /** Facts of the error. */
+  /** The facts to put into the TIMEOUT or ABORTED error. */
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
@@ -28,7 +32,8 @@ export const limited = <T>(
   { timeoutMs, signal, facts, moreMs, timeoutError }: Limits,
 ): Promise<T> =>
   new Promise((settle, reject) => {
-    // The work may never end, so it must not keep the timer and the listener of a caller that has left.
+    // Remove the timer and the abort listener however the wait ends. The work may never end, so the cleanup cannot wait
+    // for it.
     const end = (settled: () => void): void => {
       timer.cancel();
       signal?.removeEventListener('abort', abort);
@@ -47,7 +52,7 @@ export const limited = <T>(
     work.then((result) => end(() => settle(result)), fail);
   });
 
-/** The options for the next step of an attempt. */
+/** Returns the signal and the remaining time of an attempt, as the options for its next step. */
 export type TimeLeft = () => Pick<Limits, 'timeoutMs' | 'signal'>;
 
 export const timeLeft = (clock: Clock, { timeoutMs, signal }: ReturnType<TimeLeft>): TimeLeft => {

@@ -1,7 +1,7 @@
 /**
- * The text of an error for the status, readiness and console, which monitoring reads (docs/security.md, "Who may see values").
- * What a state machine throws may quote the data of users, as the errors of `JSON.parse` and `BigInt` do. Only the node's log,
- * and the error for a caller in the same process, have that text.
+ * Makes the text of an error safe for the status, readiness and console, which monitoring reads (docs/security.md, "Who
+ * may see values"). What a state machine throws may quote the data of users, as the errors of `JSON.parse` and `BigInt`
+ * do, so such text is removed. It appears only in the node's log, and in the error for a caller in the same process.
  */
 
 import { errorCodes, GaiosError, InvariantViolation, printable, type ErrorCode } from '@gaios/sm-base';
@@ -10,7 +10,7 @@ import { reasonOf } from './errors.ts';
 
 const HIDDEN = "see the node's log for the error";
 
-/** Their own messages quote a value, a key, or what a handler has thrown. */
+/** The codes of the errors whose own messages quote a value, a key, or what a handler has thrown. */
 const QUOTING: readonly ErrorCode[] = [
   'INVALID_ARGUMENT',
   'VALUE_TOO_LARGE',
@@ -20,20 +20,22 @@ const QUOTING: readonly ErrorCode[] = [
   'COMMAND_FAILED',
   'MACHINE_QUERY_FAILED',
 ];
-/** Their `cause` may be what a state machine has thrown. */
+/** Matches the codes of the errors whose `cause` may be something that a state machine has thrown. */
 const WRAPPING = /^(MACHINE_\w+_FAILED|GROUP_ST|CHECKPOINT_FAILED|STORAGE_DAMAGED|UNAVAILABLE)/;
-/** Their `cause` is what a state machine has thrown, also if it is a `GaiosError`. */
+/**
+ * Matches the codes of the errors whose `cause` always comes from a state machine, even if the cause is a `GaiosError`.
+ */
 const WRAPPING_THROWN = /^(MACHINE_\w+_FAILED|CHECKPOINT_FAILED)/;
-/** An error that has come from another node has lost its `cause`. */
+/** Finds a machine's text within a message. It is needed for an error from another node, which has lost its `cause`. */
 const THROWN_TEXT = /(made no checkpoint|cannot (?:execute|load the checkpoint of) instance \d+): .*/s;
 
 const SYSTEM_CODE = /^(E[A-Z]{2,14}|SQLITE_[A-Z_]+)$/;
-/** SQLite has a fixed message for each of these. */
+/** Matches the SQLite codes that have a fixed message, which is safe to show. */
 const DISK_CODE = /^SQLITE_(CORRUPT|IOERR|FULL|NOTADB|CANTOPEN|NOMEM|READONLY|BUSY)/;
 const STACK_OVERFLOW = 'Maximum call stack size exceeded';
 const CAUSES_MAX = 8;
 
-/** For an error that is not one of Gaios. */
+/** Returns the safe text for an error that is not a `GaiosError`. */
 const ofForeign = (error: unknown): string => {
   const reason = reasonOf(error);
   const code = codeOf(error);
@@ -42,7 +44,10 @@ const ofForeign = (error: unknown): string => {
   return DISK_CODE.test(code) ? reason : `${code}; ${HIDDEN}`;
 };
 
-/** For what a state machine has thrown. It shows only texts that are fixed, since the machine chooses even the class and the code. */
+/**
+ * Returns the safe text for something that a state machine has thrown. It shows only fixed texts, since the machine
+ * chooses even the class and the code of the error.
+ */
 const ofThrown = (error: unknown): string => {
   if (reasonOf(error) === STACK_OVERFLOW) return STACK_OVERFLOW;
   const code = codeOf(error);
@@ -56,7 +61,10 @@ const codeOf = (error: unknown): string => {
   return typeof code === 'string' ? code : '';
 };
 
-/** Where a message quotes a text. A short text may also occur within our own words. */
+/**
+ * Returns the position at which `message` quotes `text`, or -1. It looks only where a quotation can stand, since a
+ * short text may also occur by chance within Gaios's own words.
+ */
 const placeOf = (text: string, message: string): number => {
   if (message.endsWith(text)) return message.length - text.length;
   if (message.startsWith(text)) return 0;

@@ -11,18 +11,27 @@ import type { TimeSlice } from '../../util/time-slice.ts';
 
 /** A read that is ready to run. */
 export interface Query {
-  /** 0: the caller wants only the instance (`readBarrier`). */
+  /** The machine to query. It is 0 for a `readBarrier`, whose caller only wants the instance id. */
   readonly smId: number;
   readonly query: unknown;
   readonly place?: SlotPlace | undefined;
   readonly allSlots?: boolean | undefined;
-  /** It asks `exportSlot` for this slot, and `query` is the cursor. */
+  /**
+   * If set, the read calls the machine's `exportSlot` for this slot instead of `query`, and the field `query` holds the
+   * cursor.
+   */
   readonly exports?: number | undefined;
-  /** The read has ended, for example by a timeout. It is not run, but hears of its turn through `fail`. */
+  /**
+   * Whether the read has already ended, for example by a timeout. Such a read is not run. When its turn comes, `fail`
+   * is called to tell it that it has left the queue.
+   */
   readonly done: boolean;
   answer(instanceId: number, result: unknown): void;
   fail(error: unknown): void;
-  /** It was the last query that the executor had. Those that are added now may begin at the same instance. */
+  /**
+   * Is called if the queue is empty after this query. Queries that the callback adds may still run at the same
+   * instance.
+   */
   wasLast?(): void;
 }
 
@@ -31,11 +40,13 @@ export class Queries {
   /** Called when an asynchronous query has ended. */
   readonly #ended: () => void;
   readonly #waiting = new Queue<Query>();
-  /** Undefined until a machine on a thread is asked. */
+  /**
+   * Limits the queries that are passed to a worker thread. It is created at the first query of a machine on a thread.
+   */
   #window: QueryWindow | undefined;
   /**
-   * Asynchronous queries that have not settled, the oldest first. Each blocks the instance after the one that it reads
-   * at. Undefined: there are none.
+   * The asynchronous queries that have not settled, the oldest first, or undefined if there are none. While a query
+   * reads the state at one instance, the next instance must not be executed.
    */
   #underWay: Set<StallPoint> | undefined;
 
@@ -60,11 +71,11 @@ export class Queries {
   }
 
   /**
-   * Starts the waiting reads, the oldest first, until the slice is over or the group's thread has enough. `stateAt`
-   * describes a machine's state.
+   * Starts the waiting reads, the oldest first, until the time slice is over or the window of the group's worker thread
+   * is full. `stateAt` returns the context that the machine gets with a query.
    */
   run(slice: TimeSlice, stateAt: (query: Query) => QueryContext): void {
-    // A query may add further ones. They wait for the next run.
+    // Run only the queries that wait now. If a query adds further ones, they wait for the next call.
     for (let left = this.#waiting.length; left > 0 && slice.mayWork(); left--) {
       const query = this.#waiting.first;
       if (query === undefined || (!query.done && this.#window?.isFull === true)) return;
@@ -136,7 +147,10 @@ export class Queries {
     this.#ended();
   }
 
-  /** The status tells of an export that fails, and must know whose words the error has. */
+  /**
+   * Fails a query with the error that its machine threw. The error of a slot export is marked as thrown by the machine,
+   * because the status shows failed exports, and must not show a machine's own text.
+   */
   #failByMachine(query: Query, error: unknown): void {
     query.fail(query.exports === undefined ? error : thrownBy(this.#machines.get(query.smId), error));
   }

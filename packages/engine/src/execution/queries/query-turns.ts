@@ -7,15 +7,16 @@ export class QueryTurns {
   /** The instance after which execution last waited for queries. */
   #waitedAt = -1;
   /**
-   * Queries have used up a slice. Further ones wait until this instance is executed, or operations have had a slice,
-   * too. Otherwise slow queries would keep operations waiting for ever.
+   * After queries have used up a time slice, further queries wait until this instance is executed, or until the
+   * operations have had a slice, too. Otherwise slow queries would keep operations waiting for ever.
    */
   #queriesWaitFor = 0;
-  /** Since when execution waits for asynchronous queries. */
+  /** When execution began to wait for asynchronous queries, or undefined if it is not waiting. */
   #waitingSinceMs: number | undefined;
   /**
-   * After that wait, the instances that have gathered get as much time as the queries had. With one instance for each round
-   * of queries, a flood of reads would starve the operations.
+   * The turn that operations get after a wait for asynchronous queries: the instances up to `upTo`, which were chosen
+   * by then, may run for as long as the queries did. If only one instance ran after each round of queries, a flood of
+   * reads would starve the operations.
    */
   #operationsTurn: { readonly upTo: number; readonly untilMs: number } | undefined;
 
@@ -41,13 +42,15 @@ export class QueryTurns {
     this.#queriesWaitFor = 0;
   }
 
-  /** Execution waits after this instance for asynchronous queries. */
+  /** Notes that execution has begun to wait for asynchronous queries after this instance. */
   beginWait(executedUpTo: number): void {
     this.#waitedAt = executedUpTo;
     this.#waitingSinceMs ??= this.#slice.read();
   }
 
-  /** No query is under way any more. */
+  /**
+   * Notes that the last asynchronous query has ended, and gives the operations a turn that is as long as the wait was.
+   */
   endWait(availableUpTo: number): void {
     if (this.#waitingSinceMs === undefined) return;
     this.#operationsTurn = { upTo: availableUpTo, untilMs: 2 * this.#slice.read() - this.#waitingSinceMs };

@@ -26,17 +26,21 @@ export class QueryWindow {
     return this.#underWay >= this.#size;
   }
 
-  /** Returns whether no other query is under way. */
+  /** Counts a query that is passed to the thread. Returns true if no other query is under way. */
   begin(): boolean {
     return this.#underWay++ === 0;
   }
 
-  /** `othersWait`: more queries wait for room in the window. */
+  /**
+   * Counts the end of a query, and adjusts the size of the window. `othersWait` says that more queries wait for room in
+   * the window.
+   */
   end(tookMs: number, wasAlone: boolean, othersWait: boolean): void {
     this.#underWay--;
     if (wasAlone) this.#aloneMs = tookMs;
     if (othersWait && tookMs <= this.#sliceMs + 2 * this.#aloneMs) this.#size++;
-    // What quick queries have earned is not kept for later ones, which may be slow.
+    // Otherwise shrink the window, also when no query waits. A window that quick queries have enlarged would be too
+    // large for later ones, which may be slow.
     else if (this.#size > (othersWait ? SIZE_MIN : SIZE_FIRST)) this.#size--;
   }
 }

@@ -1,17 +1,26 @@
-/** Hands a group over to a voter that is changing its members, if only that voter reaches one of them. */
+/**
+ * Hands a group over to a voter that is running a membership change, if that voter reaches a member which the leader
+ * cannot reach.
+ */
 
 import { membersOf, quorumSystem, votersOf } from '@gaios/core';
 import type { GroupShared } from '../types.ts';
 import type { Leadership, LedGroup } from './types.ts';
 
-/** A node that is changing the members asks for facts in every heartbeat interval. After this many without, it has ended. */
+/**
+ * A node that runs a membership change asks the members for their facts in every heartbeat interval. After this many
+ * intervals without a question, its change is taken to have ended.
+ */
 const ASKING = 3;
 
 export class MemberReach {
   readonly #leadership: Leadership;
   readonly #group: LedGroup;
   readonly #shared: GroupShared;
-  /** The voter that keeps asking for facts, and reaches a member that this leader does not. */
+  /**
+   * The voter that is running a membership change, and reaches a member that this leader does not. It has the times of
+   * its first and its latest question.
+   */
   #asker: { readonly nodeId: number; readonly sinceMs: number; readonly lastMs: number } | undefined;
 
   constructor(leadership: Leadership, group: LedGroup, shared: GroupShared) {
@@ -21,9 +30,10 @@ export class MemberReach {
   }
 
   /**
-   * Notes that a node has asked for facts, as it does while it changes the members. A change may wait for ever for a
-   * member that the leader cannot reach: for its support, or to bind its disk. So the leader hands over to a voter that
-   * reaches it.
+   * Notes that a node has asked for facts, as it does while it runs a membership change. Suppose that the node is a
+   * voter, and reaches a member which the leader cannot reach. Once that has lasted for an election timeout, the leader
+   * hands over to the voter. Otherwise the change might wait for ever for that member's support, or for the binding of
+   * its disk.
    */
   askedBy(nodeId: number): void {
     const { heartbeatIntervalMs, electionTimeoutMs } = this.#group.tuning;

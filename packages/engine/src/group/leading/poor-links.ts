@@ -10,7 +10,10 @@ export class PoorLinks implements Judged {
   readonly #leadership: Leadership;
   readonly #group: LedGroup;
   readonly #shared: GroupShared;
-  /** The last reign that this node gave up because of its links. By `electedMs`, the others should have a new leader. */
+  /**
+   * Describes the last time that this node gave up the lead because of its links: its ballot then, the time by which
+   * the others should have elected a new leader, and the time until which it does not ask for the lead.
+   */
   #outreached:
     { readonly ballot: number; readonly electedMs: number; readonly restsUntilMs: number } | undefined;
 
@@ -20,7 +23,7 @@ export class PoorLinks implements Judged {
     this.#shared = shared;
   }
 
-  /** Whether this node reaches no quorum without its links to these peers. */
+  /** Whether this node needs at least one of these peers to reach a quorum. */
   needs(poor: readonly number[]): boolean {
     if (poor.length === 0) return false;
     const { configuration } = this.#leadership.view;
@@ -39,7 +42,7 @@ export class PoorLinks implements Judged {
     if (!isHampered || this.wasOutreached) return [];
     const { configuration } = this.#leadership.view;
     const { liveness, self } = this.#shared;
-    // A voter may be down here only because of this node's own links.
+    // Also count a voter that only a peer reaches. It may seem down here just because of this node's own links.
     const others = votersOf(configuration).filter(
       (nodeId) =>
         nodeId !== self.nodeId && (this.#leadership.isUp(nodeId) || liveness.isReachedByPeer(nodeId)),
@@ -48,11 +51,16 @@ export class PoorLinks implements Judged {
   }
 
   /**
-   * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or slow, and a quorum without
-   * it has good links, it gives up. A hand-over would need the poor links, so the others hold an election.
+   * Gives up the lead if a voter has shown better links. `nodeIds` is that voter, followed by the nodes that it reaches
+   * well.
    *
-   * All calls at a voter behind a stuck link fail. So even a leader with a quorum gives up, if another node reaches that voter.
-   * It does not hand over then either, since its other links may be about to get stuck, too.
+   * Invariant: a leader is judged by what it gets chosen. It gives up if it needs a lossy, full or slow link for its
+   * quorum, and a quorum without it has good links. It does not hand over, which would need the poor links. The others
+   * hold an election instead.
+   *
+   * All calls fail at a voter whose link to the leader is stuck. So even a leader that has a quorum gives up, if
+   * another node reaches that voter. It does not hand over then either, since its other links may be about to get
+   * stuck, too.
    */
   outreachedBy(nodeIds: readonly number[], peers: PoorPeers): void {
     const { poor, stuck } = peers;
@@ -91,8 +99,9 @@ export class PoorLinks implements Judged {
   }
 
   /**
-   * Whether this node ignores candidates to which its link is poor. It may know more of the log than they do, and they would wait
-   * to learn that over this link. The other voters are a quorum, so they hold all that was chosen.
+   * Whether this node ignores the candidates to which its link is poor. It does so during the election that follows its
+   * giving up. It may know more of the log than those candidates, and they would wait to learn that part over the poor
+   * link. Ignoring them is safe: the other voters are a quorum, so they hold all that was chosen.
    */
   get abstains(): boolean {
     return (

@@ -8,21 +8,23 @@ import type { GroupMaster } from '../../leadership/master.ts';
 import type { Tuning } from '../../api/tuning.ts';
 
 /**
- * For how many election timeouts a node that dropped its mastership does not stand, so that the others can take over.
+ * After a node has dropped its mastership, it does not stand for election for this many election timeouts, so that the
+ * others can take over.
  */
 export const NOT_STANDING = 2;
 
 /**
- * For how many times `executeLagMs` a node takes no group back after it has yielded because of its machines or its links. The
- * trouble may show only while the node leads, and the lead must not go round.
+ * After a node has given up the lead because of slow machines or poor links, it does not take it back for this many
+ * times `executeLagMs`. The trouble may show only while the node leads, so the lead would otherwise move back and
+ * forth.
  */
 export const RESTING = 15;
 
 export interface LedGroup {
   readonly groupIdx: number;
   /**
-   * The group's replica. It is not there yet in the constructor: the replica needs the machines, and one of them needs
-   * the leadership.
+   * The group's replica. It does not exist yet while the constructor of `GroupLeadership` runs: the replica needs the
+   * machines, and the master machine needs the leadership.
    */
   readonly replica: Pick<
     GuardedReplica,
@@ -50,7 +52,7 @@ export interface LedGroup {
   readonly lacksState: boolean;
 }
 
-/** What the parts ask of `GroupLeadership`. */
+/** The members of `GroupLeadership` that the classes in this folder use. */
 export interface Leadership {
   readonly groupIdx: number;
   readonly view: ReplicaView;
