@@ -67,6 +67,7 @@ export type {
 } from './protocol/effects.ts';
 export {
   admit,
+  admitRun,
   agreedTime,
   type Admission,
   type ExecutionRow,

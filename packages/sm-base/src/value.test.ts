@@ -2,7 +2,14 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { GaiosError } from './errors.ts';
 import { SYSTEM_SM_ID } from './state-machine.ts';
-import { changesConfiguration, decodeBatch, encodeBatch, type Batch, type Proposal } from './value.ts';
+import {
+  BatchReader,
+  changesConfiguration,
+  decodeBatch,
+  encodeBatch,
+  type Batch,
+  type Proposal,
+} from './value.ts';
 
 const storageId = fc.stringMatching(/^[0-9a-f]{32}$/);
 const proposal: fc.Arbitrary<Proposal> = fc.record({
@@ -51,6 +58,48 @@ describe('value framing', () => {
     const damaged = inside(encodeBatch({ timeMs: 1, proposals: [] }).fill(255, 2, 10), 5);
     expect(() => decodeBatch(damaged)).toThrow(
       expect.objectContaining({ code: 'STORAGE_DAMAGED', facts: { part: 'number', at: 2 } }),
+    );
+  });
+
+  test('`nextInRun` reads what `next` reads, also in a damaged frame, and stops where a run ends', () => {
+    const read = (bytes: Uint8Array, takesRuns: boolean) => {
+      const found = [];
+      const inRuns = [];
+      try {
+        const reader = new BatchReader(bytes);
+        for (let isInRun = false; isInRun || reader.next(); isInRun = takesRuns && reader.nextInRun()) {
+          const { nodeId, seq, floor, smId, payload } = reader;
+          found.push({ nodeId, seq, floor, smId, payload });
+          inRuns.push(isInRun);
+        }
+      } catch (error) {
+        return { found, inRuns, error: String(error) };
+      }
+      return { found, inRuns };
+    };
+    const change = fc.constantFrom({}, {}, { nodeId: 2 }, { seq: 99 }, { floor: 2 }, { smId: 7 });
+    const changes = fc.array(change, { minLength: 1, maxLength: 8 });
+    const first = { nodeId: 1, storageId: 'ab'.repeat(16), boot: 1, floor: 1, smId: 1 };
+    fc.assert(
+      fc.property(changes, fc.nat(), fc.nat(255), (all, at, byte) => {
+        const proposals = all.map((own, index) => ({
+          ...first,
+          seq: index + 1,
+          payload: new Uint8Array(index).fill(index),
+          ...own,
+        }));
+        const bytes = encodeBatch({ timeMs: 1, proposals });
+        const continues = proposals.map(({ nodeId, seq, floor, smId }, index) => {
+          const last = proposals[index - 1];
+          return (
+            last?.nodeId === nodeId && last.seq === seq - 1 && last.floor === floor && last.smId === smId
+          );
+        });
+        expect(read(bytes, true)).toEqual({ found: read(bytes, false).found, inRuns: continues });
+        for (const damaged of [bytes.with(at % bytes.length, byte), bytes.slice(0, at % bytes.length)])
+          expect({ ...read(damaged, true), inRuns: [] }).toEqual({ ...read(damaged, false), inRuns: [] });
+      }),
+      { numRuns: 500 },
     );
   });
 

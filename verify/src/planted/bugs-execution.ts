@@ -286,6 +286,14 @@ export const executionBugs = {
     ],
     detectors: [simulator],
   },
+  'run-not-recorded': {
+    rule: 'once',
+    does: 'the exactly-once table records only the first proposal of a run',
+    change: [
+      { file: core('exactly-once/admission'), find: 'table.get(last.nodeId)!.last = last.seq;', replace: '' },
+    ],
+    detectors: [simulator],
+  },
   'owed-forgotten': {
     rule: 'progress',
     does: 'a leader forgets what it owes a trailing voter when that vote is needed because another voter is down',

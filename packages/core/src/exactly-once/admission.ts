@@ -9,7 +9,7 @@ import { boundStorage, type Configuration } from '../protocol/configuration.ts';
 export interface ExecutionRow {
   readonly storageId: string;
   readonly boot: number;
-  /** The seq of the node's last executed proposal. Only `admit` changes it. */
+  /** The seq of the node's last executed proposal. Only `admit` and `admitRun` change it. */
   last: number;
 }
 
@@ -47,6 +47,14 @@ export const admit = (
   if (seq > due) return 'early';
   row.last = seq;
   return 'execute';
+};
+
+/**
+ * Admits the rest of a run, up to `last`. Call this when `admit` has let the run's first proposal execute. The others have
+ * the same origin and floor, and each has the next seq, so `admit` would let each of them execute, too.
+ */
+export const admitRun = (table: ExecutionTable, last: Pick<Proposal, 'nodeId' | 'seq'>): void => {
+  table.get(last.nodeId)!.last = last.seq;
 };
 
 /** The time that all replicas agree on: the proposer's wall clock, made non-decreasing. */

@@ -58,6 +58,9 @@ export class ResultHash {
   #numbers = 0;
   #hashed = 0;
   #byProposer = new Map<number, ProposerResults>();
+  /** The entry of `#byProposer` that was used last. Operations of one node usually follow each other. */
+  #ofLastProposer: ProposerResults | undefined;
+  #lastProposer = 0;
   #hadContext = false;
   #large = 0;
   #valuesLeft = 0;
@@ -72,8 +75,7 @@ export class ResultHash {
     try {
       const hash = this.#of(result);
       this.#hash = mix(this.#hash, hash);
-      let own = this.#byProposer.get(proposer);
-      if (own === undefined) this.#byProposer.set(proposer, (own = { count: 0, hash: 0 }));
+      const own = (proposer === this.#lastProposer && this.#ofLastProposer) || this.#resultsOf(proposer);
       own.count++;
       own.hash = mix(own.hash, hash);
     } catch {
@@ -94,8 +96,17 @@ export class ResultHash {
     };
     this.count = this.#hash = this.#form = this.#numbers = this.#hashed = this.#large = 0;
     this.#byProposer = new Map();
+    this.#ofLastProposer = undefined;
     this.#hadContext = false;
     return taken;
+  }
+
+  #resultsOf(proposer: number): ProposerResults {
+    let own = this.#byProposer.get(proposer);
+    if (own === undefined) this.#byProposer.set(proposer, (own = { count: 0, hash: 0 }));
+    this.#lastProposer = proposer;
+    this.#ofLastProposer = own;
+    return own;
   }
 
   /**
