@@ -51,30 +51,43 @@ test('a lone query goes by itself, and those that begin behind it share a messag
   expect(call.mock.calls.map(([{ method }]) => method)).toEqual(['query', 'queries']);
 });
 
-test('every kind of result arrives as `node:v8` copies it, also if the ring has no room for it', async () => {
-  const twice = { a: 1 };
-  const cycle: Record<string, unknown> = {};
-  cycle.self = cycle;
-  const values = [
-    [undefined, null, true, -0, NaN, Infinity, 0.1, 1n, '', 'a\ud83d', '🐢'.repeat(2_000)],
-    [{ a: undefined }, { a: [1, { b: 'c' }] }, JSON.parse('{"__proto__":1}'), [twice, twice], cycle],
-    [Object.assign([], { 1: 1 }), Object.assign([1], { named: 2 })],
-    [
-      Buffer.alloc(0),
-      Buffer.from('hi'),
-      Uint8Array.of(1),
-      { bytes: Buffer.of(255) },
-      new Date(5),
-      new Map([[1, 2]]),
-    ],
-    [Buffer.alloc(100_000, 1), 'x'.repeat(1_000_000)],
-  ].flat();
-  const results = await Promise.all(together(...values.map((value) => ['echo', value] as [string, unknown])));
-  const differing = values.filter((value, at) => !isDeepStrictEqual(copied(results[at]), copied(value)));
-  expect(differing).toEqual([]);
-  const pair = results[values.findIndex((value) => value?.[0] === twice)];
-  expect(pair[0]).toBe(pair[1]);
-});
+const echoEach = {
+  alone: async (values: unknown[]) => {
+    const results = [];
+    for (const value of values) results.push(await read('echo', value));
+    return results;
+  },
+  'in a batch, also if the ring has no room for it': (values: unknown[]) =>
+    Promise.all(together(...values.map((value) => ['echo', value] as [string, unknown]))),
+};
+
+test.each(Object.entries(echoEach))(
+  'every kind of result arrives as `node:v8` copies it: %s',
+  async (_, echo) => {
+    const twice = { a: 1 };
+    const cycle: Record<string, unknown> = {};
+    cycle.self = cycle;
+    const values = [
+      [undefined, null, true, -0, NaN, Infinity, 0.1, 1n, '', 'a\ud83d', '🐢'.repeat(2_000)],
+      [{ a: undefined }, { a: [1, { b: 'c' }] }, JSON.parse('{"__proto__":1}'), [twice, twice], cycle],
+      [Object.assign([], { 1: 1 }), Object.assign([1], { named: 2 })],
+      [
+        Buffer.alloc(0),
+        Buffer.from('hi'),
+        Uint8Array.of(1),
+        { bytes: Buffer.of(255) },
+        new Date(5),
+        new Map([[1, 2]]),
+      ],
+      [Buffer.alloc(100_000, 1), 'x'.repeat(1_000_000)],
+    ].flat();
+    const results = await echo(values);
+    const differing = values.filter((value, at) => !isDeepStrictEqual(copied(results[at]), copied(value)));
+    expect(differing).toEqual([]);
+    const pair = results[values.findIndex((value) => value?.[0] === twice)];
+    expect(pair[0]).toBe(pair[1]);
+  },
+);
 
 /** Brings a value into the realm of Node.js, since Jest runs a test in another. */
 const copied = (value: unknown) => deserialize(serialize(value));
