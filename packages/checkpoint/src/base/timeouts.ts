@@ -35,7 +35,8 @@ export const TIMEOUTS = {
     reportMs: 2_000,
     /** Watchers get this long to fetch the events that are about to go, and messages to arrive. */
     graceMs: 2_000,
-    /** Until a member repeats a part of its step after a transient error. */
+    /** Until a member repeats a part of its step after a transient error. Most last only as long as a sync, so the waits double from the first to the second. */
+    firstRetryMs: 5,
     retryMs: 200,
     /** The limit on one proposal. */
     attemptMs: 5_000,

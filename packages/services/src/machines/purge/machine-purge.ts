@@ -31,6 +31,13 @@ export class MachinePurge {
     return replica.eventTimes.lastUpTo(Math.max(header.nowMs, shared.clock.wallMs()) - ageMs, header);
   }
 
+  /** Whether a watcher may still want an event up to this number, or an effect or a message is pending. */
+  needsGrace(lastEvent: number): boolean {
+    const { replica, group } = this.#machine;
+    const { eventsEmitted, events, effects, strict } = replica.header(group.groupIdx);
+    return lastEvent > eventsEmitted - events || effects > 0 || (strict?.messages ?? 0) > 0;
+  }
+
   /** A receiver keeps its last outcomes until the next delivery confirms them. So each receiver gets an empty one. */
   async confirmOutcomes(left: TimeLeft): Promise<void> {
     const { replica, group, shared, facts } = this.#machine;
