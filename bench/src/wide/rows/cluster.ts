@@ -4,7 +4,7 @@ import { deepEqual, equal, ok } from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GaiosError } from 'gaios';
+import type { GaiosError, Node } from 'gaios';
 import { bare, syncedLog } from '../bare.ts';
 import {
   addPeople,
@@ -17,7 +17,7 @@ import {
 import { TALLY, Tally } from '../machines/tally.ts';
 import { runNode, startNode, startNodes, type Served } from '../nodes.ts';
 import type { Row } from '../row.ts';
-import { inFlight, listOf, waitUntil } from '../scene.ts';
+import { inFlight, listOf, waitUntil, type Scene } from '../scene.ts';
 
 type Store = keyof typeof peopleIn;
 
@@ -105,6 +105,36 @@ const oneMoment: Row = {
   ),
 };
 
+/** Resolves when each of `scene.size` groups has a master. `masterOf` gives its place in `nodes`, or -1. */
+const startMasters = async (
+  scene: Scene,
+): Promise<{ all: Served[]; nodes: Node[]; masterOf: (groupIdx: number) => number }> => {
+  const all = await startNodes(scene, 3, () => ({
+    groupCount: scene.size,
+    stateMachines: () => [new Tally()],
+  }));
+  const nodes = all.map(({ node }) => node);
+  const masterOf = (groupIdx: number): number => nodes.findIndex((node) => node.isMaster(groupIdx));
+  await waitUntil(() => listOf(scene.size, masterOf).every((at) => at >= 0));
+  return { all, nodes, masterOf };
+};
+
+/** Resolves with false if the transfer met one of those with which the nodes spread their leaders evenly. */
+const transfer = async (from: Node, groupIdx: number, to: Node): Promise<boolean> => {
+  try {
+    await from.transferMaster(groupIdx, to.nodeId);
+    return true;
+  } catch (error) {
+    if (['TRANSFER_FAILED', 'NOT_MASTER'].includes((error as GaiosError).code)) return false;
+    throw error;
+  }
+};
+
+const aSyncEach = bare('synced file', (scene) => {
+  const append = syncedLog(scene);
+  return () => inFlight(scene.size, 1, append);
+});
+
 /** The size is the number of groups, which all go to the next node. */
 const handOver: Row = {
   id: 'master/transfer/node',
@@ -112,25 +142,13 @@ const handOver: Row = {
   size: 5,
   isBackground: true,
   prepare: async (scene) => {
-    const all = await startNodes(scene, 3, () => ({
-      groupCount: scene.size,
-      stateMachines: () => [new Tally()],
-    }));
-    const nodes = all.map(({ node }) => node);
-    const masterOf = (groupIdx: number): number => nodes.findIndex((node) => node.isMaster(groupIdx));
-    await waitUntil(() => listOf(scene.size, masterOf).every((at) => at >= 0));
+    const { nodes, masterOf } = await startMasters(scene);
     const counts: unknown[] = [];
     const tryTransfer = async (groupIdx: number): Promise<boolean> => {
       const at = masterOf(groupIdx);
       if (at < 0) return false;
       const next = nodes[(at + 1) % nodes.length]!;
-      try {
-        await nodes[at]!.transferMaster(groupIdx, next.nodeId);
-      } catch (error) {
-        // The nodes also move leaders themselves, to spread them evenly.
-        if (['TRANSFER_FAILED', 'NOT_MASTER'].includes((error as GaiosError).code)) return false;
-        throw error;
-      }
+      if (!(await transfer(nodes[at]!, groupIdx, next))) return false;
       counts.push((await next.propose(groupIdx, Uint8Array.of(1), TALLY)).result);
       return true;
     };
@@ -143,10 +161,29 @@ const handOver: Row = {
         ),
     };
   },
-  baselines: bare('synced file', (scene) => {
-    const append = syncedLog(scene);
-    return () => inFlight(scene.size, 1, append);
-  }),
+  baselines: aSyncEach,
+};
+
+/** The size is the number of groups. One node leads them all, and hands two thirds of them over. */
+const balance: Row = {
+  id: 'master/balance/command',
+  item: 'group',
+  size: 30,
+  isBackground: true,
+  prepare: async (scene) => {
+    const { all, nodes, masterOf } = await startMasters(scene);
+    const gather = async (groupIdx: number): Promise<boolean> => {
+      const at = masterOf(groupIdx);
+      if (at > 0) await transfer(nodes[at]!, groupIdx, nodes[0]!);
+      return at === 0;
+    };
+    await inFlight(scene.size, 16, (groupIdx) => waitUntil(() => gather(groupIdx)));
+    return {
+      run: () => scene.gaios(['master', 'balance'], all[0]!.variables),
+      check: () => equal(listOf(scene.size, masterOf).filter((at) => at === 0).length, scene.size / 3),
+    };
+  },
+  baselines: aSyncEach,
 };
 
 const hasText = (folder: string, text: string): boolean =>
@@ -154,7 +191,7 @@ const hasText = (folder: string, text: string): boolean =>
     (entry) => entry.isFile() && readFileSync(join(entry.parentPath, entry.name)).includes(text),
   );
 
-/** A purge waits for seconds whatever its size, so `node.purge`, which the command calls, has no row of its own. */
+/** The command calls `node.purge`. The machine has no events, so the purge waits for no watcher. */
 const erasure: Row = {
   id: 'erasure/command',
   size: 2_000,
@@ -191,5 +228,6 @@ export const rows: Row[] = [
   comparison('sqlite'),
   oneMoment,
   handOver,
+  balance,
   erasure,
 ];

@@ -121,7 +121,7 @@ const registerBalance = (parent: Command, io: CliIo): void => {
   );
 };
 
-/** Time limit for one node, ms. It may hand over thousands of groups, one after the other. */
+/** Time limit for one node, ms. It may hand over thousands of groups. */
 const BALANCE_MS_MAX = 600_000;
 /** More than one, because a node that has just begun to lead a group cannot hand it over yet. */
 const BALANCE_ROUNDS = 4;

@@ -1,6 +1,7 @@
 /** The commands that move masters respect `masterPriority`. */
 
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { GaiosError } from 'gaios';
 import { PlacementCluster, upTo } from './placement-cluster.ts';
 
 const GROUPS = upTo(6, 0);
@@ -30,7 +31,32 @@ test('master balance spreads the groups over the nodes with the highest priority
   expect([1, 2, 3].map(ledBy)).toEqual([3, 3, 0]);
 });
 
-test('rebalance does the same', async () => {
+test('master balance hands the groups over side by side, and lists them in order', async () => {
+  const node = world.cluster.node(3);
+  const transfer = node.transferMaster.bind(node);
+  let [underWay, most] = [0, 0];
+  jest.spyOn(node, 'transferMaster').mockImplementation(async (groupIdx, ...rest) => {
+    most = Math.max(most, ++underWay);
+    try {
+      if (groupIdx === 0) await world.sleep(100);
+      if (groupIdx === 2) throw new GaiosError('TRANSFER_FAILED');
+      await transfer(groupIdx, ...rest);
+    } finally {
+      underWay--;
+    }
+  });
+  const answer = await world.complete(
+    world.admin(3).post('/master/balance', {}, { signal: new AbortController().signal }),
+  );
+  expect(most).toBeGreaterThan(1);
+  expect(answer).toMatchObject({
+    leads: 1,
+    moved: [0, 1, 3, 4, 5].map((groupIdx) => ({ groupIdx })),
+    failed: [{ groupIdx: 2, error: { code: 'TRANSFER_FAILED' } }],
+  });
+});
+
+test('rebalance does the same as master balance', async () => {
   await world.complete(world.rebalance(3));
   expect([1, 2, 3].map(ledBy)).toEqual([3, 3, 0]);
 });

@@ -1,10 +1,14 @@
 /** `/master`: shows the masters of the groups, hands groups over, drops them, and distributes them evenly. */
 
 import { GaiosError } from '@gaios/sm-base';
+import { eachAtOnce } from '@gaios/backups/internal';
 import { NODE_ID_MAX } from '@gaios/engine/internal';
 import { requiredInteger } from '../body.ts';
 import { movesToBalance, type Move } from './balance.ts';
 import { get, optionsOf, post, queriedGroups, requiredGroup, timeoutOf } from '../source.ts';
+
+/** Transfers that run together share their messages and syncs. More of them would lengthen the pause of each group. */
+const TRANSFERS_AT_ONCE = 16;
 
 export const masterRoutes = {
   '/master': get((source, query) => {
@@ -45,7 +49,7 @@ export const masterRoutes = {
 
   /**
    * This node hands over the groups for which another voter has a higher priority, and those that it leads beyond its
-   * share, one after the other.
+   * share.
    */
   '/master/balance': post(
     'balancing',
@@ -59,7 +63,7 @@ export const masterRoutes = {
         (...whose) => placement.priorityOf(...whose),
         (groupIdx) => placement.preferredLeaderOf(groupIdx),
       );
-      for (const move of moves) {
+      await eachAtOnce(moves, TRANSFERS_AT_ONCE, async (move) => {
         try {
           await source.transferMaster(move.groupIdx, move.to, options);
           moved.push(move);
@@ -68,12 +72,19 @@ export const masterRoutes = {
           if (signal.aborted || isOver(error)) throw error;
           failed.push({ ...move, error });
         }
-      }
+      });
       const leads = source.status().groups.filter(({ leader }) => leader === source.nodeId).length;
-      return { nodeId: source.nodeId, leads, moved, failed };
+      return {
+        nodeId: source.nodeId,
+        leads,
+        moved: moved.toSorted(byGroup),
+        failed: failed.toSorted(byGroup),
+      };
     },
   ),
 };
+
+const byGroup = (a: Move, b: Move): number => a.groupIdx - b.groupIdx;
 
 const isOver = (error: unknown): boolean =>
   error instanceof GaiosError && ['CLOSED', 'MASTER_NOT_USED'].includes(error.code);
