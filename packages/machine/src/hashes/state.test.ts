@@ -37,6 +37,14 @@ test('a deep state, and one whose shared objects would unfold to 2^100, are hash
   expect(Math.max(...steps)).toBeLessThan(1_000);
 });
 
+test('a record has the hash that other releases give it, and a long text in a shared object is read once', () => {
+  const record = { name: 'ann', cents: 1.5, isNew: true, spouse: null, id: 1n };
+  expect(hash([record, record, {}, { ...record, born: new Date(5) }])).toBe('1702hj6');
+  const shared = { text: 'x'.repeat(64_000) };
+  const steps = [...hashState(Array.from({ length: 100 }, () => shared))];
+  expect(steps.reduce((sum, work) => sum + work)).toBeLessThan(2_000);
+});
+
 test('the hash is that of other releases', () => {
   const state = { cents: new Map([['ann', 1.5]]), tags: new Set([1n, null]), long: 'x'.repeat(99) };
   expect(hash([state, new Date(5), Uint8Array.of(1)])).toMatchInlineSnapshot(`"1j4tnzr"`);

@@ -11,6 +11,8 @@ const STEP_WORK = 500;
 /** What entering an object costs, in values. */
 const OBJECT_WORK = 4;
 const BYTES_PER_WORK = 64;
+/** The most properties of a record, which is an object that is hashed in one go. */
+const RECORD_KEYS_MAX = 16;
 
 const TAGS = {
   text: 1,
@@ -24,6 +26,11 @@ const TAGS = {
   object: 9,
   cycle: 10,
 };
+
+interface Properties {
+  readonly keys: readonly string[];
+  readonly values: readonly unknown[];
+}
 
 /** A container that is being walked. A state may be deeper than the call stack. */
 interface Frame {
@@ -40,7 +47,7 @@ interface Frame {
 
 export function* hashState(state: unknown, pinned?: Pinned): Hashing {
   const known = new LargeMap<object, number>(pinned);
-  const root = frameOf([state], pinned);
+  const root = frameOf([state], undefined);
   known.add(root.container, TAGS.cycle);
   const frames = [root];
   let work = 0;
@@ -54,11 +61,17 @@ export function* hashState(state: unknown, pinned?: Pinned): Hashing {
       continue;
     }
     const hash = isContainer(value) ? known.get(value) : hashOfLeaf(value, pinned);
-    if (hash === undefined) {
-      known.add(value as object, TAGS.cycle);
-      frames.push(frameOf(value as object, pinned));
-    } else add(frame, hash);
     work += hash === undefined ? OBJECT_WORK : workOf(value);
+    if (hash === undefined) {
+      const properties = propertiesOf(value as object, pinned);
+      if (properties !== undefined && isRecord(properties)) {
+        add(frame, hashOfRecord(properties));
+        work += properties.keys.length;
+      } else {
+        known.add(value as object, TAGS.cycle);
+        frames.push(frameOf(value as object, properties));
+      }
+    } else add(frame, hash);
     if (work < STEP_WORK) continue;
     yield work;
     work = 0;
@@ -69,7 +82,29 @@ export function* hashState(state: unknown, pinned?: Pinned): Hashing {
 const isContainer = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !(value instanceof Uint8Array || value instanceof Date);
 
-const frameOf = (container: object, pinned: Pinned | undefined): Frame => {
+/** Undefined for an array, a map and a set. */
+const propertiesOf = (container: object, pinned: Pinned | undefined): Properties | undefined => {
+  if (Array.isArray(container) || container instanceof Map || container instanceof Set) return undefined;
+  const kept = pinned?.entriesOf(container) as Properties | undefined;
+  return kept ?? { keys: Object.keys(container), values: Object.values(container) };
+};
+
+/** Most objects of a large state have only a few short primitives. Hashing such a record again costs less than remembering its hash. */
+const isRecord = ({ keys, values }: Properties): boolean =>
+  keys.length <= RECORD_KEYS_MAX && keys.every(isShortPrimitive) && values.every(isShortPrimitive);
+
+const isShortPrimitive = (value: unknown): boolean =>
+  typeof value === 'string' ? value.length < BYTES_PER_WORK : typeof value !== 'object' || value === null;
+
+/** Gives the hash that a frame of the record would give. */
+const hashOfRecord = ({ keys, values }: Properties): number => {
+  let hash = TAGS.object;
+  for (let at = 0; at < keys.length; at++)
+    hash = addProperty(hash, keys[at]!, hashOfLeaf(values[at], undefined));
+  return hash;
+};
+
+const frameOf = (container: object, properties: Properties | undefined): Frame => {
   const frame = (hash: number, values: Iterator<unknown>, keys?: readonly string[]): Frame => ({
     container,
     values,
@@ -78,14 +113,11 @@ const frameOf = (container: object, pinned: Pinned | undefined): Frame => {
     changes: 0,
     hash,
   });
-  if (Array.isArray(container)) return frame(TAGS.array, container.values());
+  if (properties !== undefined) return frame(TAGS.object, properties.values.values(), properties.keys);
   if (container instanceof Map) return frame(TAGS.map, keysAndValues(container));
-  if (container instanceof Set) return frame(TAGS.set, container.values());
-  const { keys, values } = pinned?.entriesOf(container) ?? {
-    keys: Object.keys(container),
-    values: Object.values(container),
-  };
-  return frame(TAGS.object, values.values(), keys as readonly string[]);
+  return container instanceof Set
+    ? frame(TAGS.set, container.values())
+    : frame(TAGS.array, (container as unknown[]).values());
 };
 
 /** Goes on in the copy, if the container has changed. The frame of a plain object already holds a copy. */
@@ -110,8 +142,11 @@ function* keysAndValues(map: ReadonlyMap<unknown, unknown>): Generator {
 const add = (frame: Frame, hash: number): void => {
   const key = frame.keys?.[frame.index];
   frame.index++;
-  frame.hash = key === undefined ? mix(mix(frame.hash, 0), hash) : (frame.hash + mixText(hash, key)) | 0;
+  frame.hash = key === undefined ? mix(mix(frame.hash, 0), hash) : addProperty(frame.hash, key, hash);
 };
+
+/** Adds up the properties, so that their order does not count. */
+const addProperty = (sum: number, key: string, hash: number): number => (sum + mixText(hash, key)) | 0;
 
 export const hashOfLeaf = (value: unknown, pinned: Pinned | undefined): number => {
   if (typeof value === 'string') return mixText(mix(0, TAGS.text), value);
