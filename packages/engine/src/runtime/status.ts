@@ -27,7 +27,8 @@ export const groupStatus = <Machines>(
     leader: view.leader,
     ballot: view.ballot,
     ...(master === undefined ? {} : { master }),
-    holdsLease: group.leadership.holdsLease(),
+    // A master holds the lease. Each check reads the computer's uptime, which is slow.
+    holdsLease: master?.isMine === true || group.leadership.holdsLease(),
     leaseMs: group.leadership.leaseMs,
     gid: view.gid,
     nowInstanceId: view.chosenUpTo + 1,

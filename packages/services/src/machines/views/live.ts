@@ -1,8 +1,8 @@
 /** What the live views of typed machines and the live queries of machines on bytes share, besides their kind of queue. */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { FEED_ARGUMENT_BYTES_MAX } from '@gaios/machine/caller';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, NO_BYTES } from '@gaios/sm-base';
 
 /** @throws GaiosError VALUE_TOO_LARGE */
 export const checkLiveArgument = (argument: Uint8Array): void => {
@@ -13,7 +13,4 @@ export const checkLiveArgument = (argument: Uint8Array): void => {
 
 /** Names an argument or a result, alike on all nodes. `text` has no NUL, so the parts cannot be confused. */
 export const digest = (text: string, bytes: Uint8Array | undefined): string =>
-  createHash('sha256')
-    .update(`${text}\0`)
-    .update(bytes ?? '')
-    .digest('base64url');
+  hash('sha256', Buffer.concat([Buffer.from(`${text}\0`), bytes ?? NO_BYTES]), 'base64url');
