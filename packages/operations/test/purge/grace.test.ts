@@ -13,7 +13,7 @@ class Office extends StrictMachine {
   static smId = 1;
   state = { count: 0 };
   add = this.command(() => ++this.state.count);
-  announce = this.command(unchecked(), (news) => void this.emit(news));
+  announce = this.command(unchecked(), (news) => this.emit(news));
   queue = this.command(() => void this.mail.add('hello'));
   send = this.command(() => void this.letter.send(1, { groupIdx: 1 }));
   mail = this.effect(() => {});
