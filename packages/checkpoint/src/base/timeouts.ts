@@ -62,7 +62,12 @@ export const TIMEOUTS = {
      * can arrive.
      */
     graceMs: 2_000,
-    /** The delay before a member retries a part of its step after a transient error. */
+    /**
+     * The first delay before a member retries a part of its step after a transient error. It is short, because most such
+     * errors last only as long as a sync.
+     */
+    firstRetryMs: 5,
+    /** The delay before a retry doubles each time, up to this. */
     retryMs: 200,
     /** The timeout of one proposal. */
     attemptMs: 5_000,
