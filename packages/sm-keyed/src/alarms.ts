@@ -7,6 +7,7 @@
 import type { KeyedHandle, Timing } from '@gaios/machine/caller';
 import { GaiosError, Heap, type HeapItem, type KeyedTypes, type Timer } from '@gaios/sm-base';
 import type { Alarm, AlarmQuery, Alarms, AlarmsQuery, Cursor } from './alarm-queries.ts';
+import { idOf } from './key-table.ts';
 
 /** What the function of `node.onAlarm` is told. */
 export interface AlarmContext {
@@ -64,7 +65,7 @@ interface Pending extends HeapItem {
 
 export class GroupAlarms {
   readonly #parts: AlarmParts;
-  #pending = new Map<string, Pending>();
+  #pending = new Map<bigint, Pending>();
   #heap = new Heap<Pending>();
   readonly #attempts = new Map<AbortController, { pending: Pending; ended: Promise<void> }>();
   /** The attempts that count for `CALLS_MAX`. */
@@ -109,7 +110,7 @@ export class GroupAlarms {
         // The alarm of a deleted key stays in the heap until its time. If those are the majority, the scan begins anew.
         if (this.#heap.size > 2 * answer.size + DELETED_MAX) {
           this.#pending = new Map(
-            Array.from(this.#attempts.values(), ({ pending }) => [pending.key, pending]),
+            Array.from(this.#attempts.values(), ({ pending }) => [idOf(pending.key), pending]),
           );
           [this.#heap, cursor, this.#hasChanged] = [new Heap(), null, true];
         }
@@ -125,14 +126,15 @@ export class GroupAlarms {
   }
 
   #note(key: string, atMs: number): void {
-    let pending = this.#pending.get(key);
+    const id = idOf(key);
+    let pending = this.#pending.get(id);
     if (pending?.seenMs !== undefined) return void (pending.seenMs = Math.min(pending.seenMs, atMs));
     if (atMs === Infinity) {
       if (pending !== undefined) this.#heap.remove(pending);
-      return void this.#pending.delete(key);
+      return void this.#pending.delete(id);
     }
     pending ??= { key, failures: 0, notBeforeMs: 0, seenMs: undefined, heapIndex: -1 };
-    this.#pending.set(key, pending);
+    this.#pending.set(id, pending);
     const nowMs = this.#parts.nowMs();
     if (atMs > nowMs) pending.failures = pending.notBeforeMs = 0;
     // Keys that are due take turns, whatever their times. Otherwise the keys with the time 0 could keep the others waiting.
@@ -152,17 +154,15 @@ export class GroupAlarms {
   };
 
   #start(pending: Pending): void {
-    const { signal, nowMs, clock, timeoutMs, failed } = this.#parts;
+    const { signal, clock, timeoutMs, failed } = this.#parts;
     const { key } = pending;
     const controller = new AbortController();
     const makeRoom = (): void => {
       this.#young.delete(controller);
       this.#startDue();
     };
-    const tooLong = (): void =>
-      controller.abort(
-        new GaiosError('TIMEOUT', `the function of onAlarm has not ended within ${timeoutMs} ms`),
-      );
+    const detail = `the function of onAlarm has not ended within ${timeoutMs} ms`;
+    const tooLong = (): void => controller.abort(new GaiosError('TIMEOUT', detail));
     const timers = [clock.setTimer(SLOW_MS, makeRoom), clock.setTimer(timeoutMs, tooLong)];
     pending.seenMs = Infinity;
     const attempt = new Promise<number>((resolve, reject) => {
@@ -180,8 +180,7 @@ export class GroupAlarms {
     };
     const retry = (error: unknown): void => {
       if (!signal.aborted) failed(key, error);
-      pending.notBeforeMs = nowMs() + backoffMs(++pending.failures, BACKOFF_MAX_MS);
-      end(0);
+      end(this.#backOff(pending, BACKOFF_MAX_MS));
     };
     this.#young.add(controller);
     this.#attempts.set(controller, { pending, ended: attempt.then(end, retry) });
@@ -189,7 +188,7 @@ export class GroupAlarms {
 
   /** Resolves with the key's next alarm. If that is due already, it sets how long the key waits. */
   async #attempt(pending: Pending, signal: AbortSignal): Promise<number> {
-    const { groupIdx, nowMs, readHere, readOwner, handleOf, run } = this.#parts;
+    const { groupIdx, readHere, readOwner, handleOf, run } = this.#parts;
     const { key } = pending;
     const query: AlarmQuery = { alarmOf: key };
     const confirm = async (): Promise<Alarm> => {
@@ -197,13 +196,11 @@ export class GroupAlarms {
       if (!signal.aborted) pending.seenMs = Infinity;
       return (await readOwner(query, signal)) as Alarm;
     };
-    const backOff = (maxMs: number): number => {
-      pending.notBeforeMs = nowMs() + backoffMs(++pending.failures, maxMs);
-      return 0;
-    };
     const before = await confirm();
     if (before.groupIdx !== groupIdx)
-      return ((await readHere(query)) as Alarm).changes === 0 ? Infinity : backOff(MOVING_MAX_MS);
+      return ((await readHere(query)) as Alarm).changes === 0
+        ? Infinity
+        : this.#backOff(pending, MOVING_MAX_MS);
     if (before.atMs > before.nowMs) return before.atMs;
     let proposals = 0;
     const handle = handleOf(key);
@@ -215,9 +212,12 @@ export class GroupAlarms {
     if (after.atMs > after.nowMs) return after.atMs;
     // Callers may have added work during the call, as to a busy outbox. Only a key that is stuck waits longer each time.
     if (after.changes - before.changes > proposals || after.atMs > before.atMs) pending.failures = 0;
-    return backOff(BACKOFF_MAX_MS);
+    return this.#backOff(pending, BACKOFF_MAX_MS);
+  }
+
+  /** Makes the key wait twice as long as the last time. Returns 0, since its alarm is still due. */
+  #backOff(pending: Pending, maxMs: number): number {
+    pending.notBeforeMs = this.#parts.nowMs() + Math.min(BACKOFF_MIN_MS * 2 ** pending.failures++, maxMs);
+    return 0;
   }
 }
-
-const backoffMs = (failures: number, maxMs: number): number =>
-  Math.min(BACKOFF_MIN_MS * 2 ** (failures - 1), maxMs);

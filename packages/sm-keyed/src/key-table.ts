@@ -5,12 +5,19 @@
  * The members are not `#private`, so that a node can copy an empty table to test a snapshot.
  */
 
-import { digestOf, encodeRecord } from './records.ts';
+import { hash } from 'node:crypto';
+import { digestOf, encodeRecord, STEP_BYTES } from './records.ts';
 
 /** A key is hashed once this many changes have passed it by. So few keys are left for `stateHash`, for which the group waits. */
 const QUIET_CHANGES = 20_000;
 /** The live queries are told of this many deletions or changes at most. Beyond that, all of them run again. */
 const CHANGES_MAX = 10_000;
+
+/**
+ * Returns the number that stands for a key in a `Map`. In Node.js 26, a `Map` puts its strings into V8's string table,
+ * which each full garbage collection walks in one pause. A million strings make that pause about 200 ms long.
+ */
+export const idOf = (key: string): bigint => BigInt(`0x${hash('sha256', key).slice(0, 32)}`);
 
 export interface Entry {
   readonly key: string;
@@ -28,13 +35,11 @@ export interface Entry {
   newer: Entry | undefined;
 }
 
-/** Is told before a slot gains or loses a key, and before the state of `entry` changes. */
-export interface ChangeObserver {
-  beforeChange(slot: number, entry?: Entry): void;
-}
+/** Is called before a slot gains or loses a key, and before the state of `entry` changes. */
+export type ChangeObserver = (slot: number, entry?: Entry) => void;
 
 export class KeyTable {
-  readonly slots = new Map<number, Map<string, Entry>>();
+  readonly slots = new Map<number, Map<bigint, Entry>>();
   readonly observers = new Set<ChangeObserver>();
   /** Tells this table from others, whose positions mean something else. It is set when it is first needed. */
   id: string | undefined;
@@ -52,17 +57,17 @@ export class KeyTable {
   private forgottenUpTo = 0;
 
   get(slot: number, key: string): Entry | undefined {
-    return this.slots.get(slot)?.get(key);
+    return this.slots.get(slot)?.get(idOf(key));
   }
 
   /** The table must not have the key. */
   add(slot: number, key: string, state: object, instanceId: number): Entry {
-    for (const observer of this.observers) observer.beforeChange(slot);
+    for (const observer of this.observers) observer(slot);
     const [older, newer] = [undefined, undefined];
     const entry: Entry = { key, slot, state, instanceId, position: 0, changes: 0, digest: 0, older, newer };
     let entries = this.slots.get(slot);
     if (entries === undefined) this.slots.set(slot, (entries = new Map()));
-    entries.set(key, entry);
+    entries.set(idOf(key), entry);
     this.size++;
     this.append(entry);
     return entry;
@@ -70,16 +75,16 @@ export class KeyTable {
 
   /** Call this before the state of the entry is changed. */
   touch(entry: Entry, instanceId: number): void {
-    for (const observer of this.observers) observer.beforeChange(entry.slot, entry);
+    for (const observer of this.observers) observer(entry.slot, entry);
     entry.instanceId = instanceId;
     this.unlink(entry);
     this.append(entry);
   }
 
   delete(entry: Entry, instanceId: number): void {
-    for (const observer of this.observers) observer.beforeChange(entry.slot);
+    for (const observer of this.observers) observer(entry.slot);
     const entries = this.slots.get(entry.slot);
-    entries?.delete(entry.key);
+    entries?.delete(idOf(entry.key));
     this.size--;
     if (entries?.size === 0) this.slots.delete(entry.slot);
     this.unlink(entry);
@@ -90,7 +95,8 @@ export class KeyTable {
 
   /** The keys of a slot that come after `after`, in their order. */
   keysOf(slot: number, after: string): string[] {
-    return [...(this.slots.get(slot)?.keys() ?? [])].filter((key) => key > after).toSorted();
+    const keys = Array.from(this.slots.get(slot)?.values() ?? [], ({ key }) => key);
+    return keys.filter((key) => key > after).toSorted();
   }
 
   /** The answer to a `ChangesQuery`. */
@@ -131,8 +137,13 @@ export class KeyTable {
     }
   }
 
-  /** The sum of the digests of all keys, which does not depend on their order. Call it when `hashNext` has returned 0. */
-  hash(): Uint8Array {
+  /** Hashes the changed keys in steps. Returns the sum of the digests of all keys, which does not depend on their order. */
+  *hashInSteps(): Generator<void, Uint8Array> {
+    for (let size = 0; this.unhashed !== undefined;) {
+      if ((size += this.hashNext()) < STEP_BYTES) continue;
+      size = 0;
+      yield;
+    }
     return Buffer.from((this.sum >>> 0).toString(16));
   }
 

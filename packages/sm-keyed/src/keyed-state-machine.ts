@@ -9,8 +9,8 @@ import type { ExecuteContext, QueryContext, Slices, SlotPage, Snapshot } from '@
 import { alarmsAfter, type Alarm, type AlarmQuery, type AlarmsQuery } from './alarm-queries.ts';
 import { checkValue, isObject, whyInvalid } from './check.ts';
 import { KeyTable, type Entry } from './key-table.ts';
-import { decodeRecord, encodeRecord, joinRecords, RecordReader } from './records.ts';
-import { STEP_BYTES, TableSnapshot } from './snapshot.ts';
+import { decodeRecord, encodeRecord, joinRecords, RecordReader, STEP_BYTES } from './records.ts';
+import { TableSnapshot } from './snapshot.ts';
 
 /** What `answer` is told. */
 export interface AnswerContext {
@@ -157,7 +157,7 @@ export abstract class KeyedStateMachine<
   }
 
   override stateHash(_groupIdx: number, slices?: Slices): Uint8Array | Promise<Uint8Array> {
-    return inSlices(hashInSteps(this[TABLE]), slices);
+    return inSlices(this[TABLE].hashInSteps(), slices);
   }
 
   beginSnapshot(_groupIdx: number, slices?: Slices): Snapshot {
@@ -236,12 +236,3 @@ const dropSome = (table: KeyTable, slot: number, instanceId: number): void => {
     if (--left === 0) return;
   }
 };
-
-function* hashInSteps(table: KeyTable): Generator<void, Uint8Array> {
-  for (let size = 0, added = table.hashNext(); added > 0; added = table.hashNext()) {
-    if ((size += added) < STEP_BYTES) continue;
-    size = 0;
-    yield;
-  }
-  return table.hash();
-}

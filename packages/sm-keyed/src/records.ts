@@ -8,6 +8,8 @@ import { decodeState, encodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 
 export const FORMAT = 1;
+/** The bytes of records that are encoded or decoded between two pauses. With small keys, that takes about a millisecond. */
+export const STEP_BYTES = 4 * 1024;
 const LENGTH_BYTES = 4;
 const EXACT = { exact: true };
 

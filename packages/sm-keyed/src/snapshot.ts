@@ -5,12 +5,9 @@
 
 import type { Slices, Snapshot } from '@gaios/sm-base';
 import type { ChangeObserver, Entry, KeyTable } from './key-table.ts';
-import { encodeRecord, joinRecords } from './records.ts';
+import { encodeRecord, joinRecords, STEP_BYTES } from './records.ts';
 
-/** The bytes that are encoded or decoded between two pauses. That takes about a millisecond. */
-export const STEP_BYTES = 32 * 1024;
-
-export class TableSnapshot implements Snapshot, ChangeObserver {
+export class TableSnapshot implements Snapshot {
   readonly bytes: AsyncIterable<Uint8Array>;
   readonly #table: KeyTable;
   readonly #position: number;
@@ -23,11 +20,11 @@ export class TableSnapshot implements Snapshot, ChangeObserver {
     this.#table = table;
     this.#position = table.position;
     this.#slots = new Map([...table.slots.keys()].toSorted((a, b) => a - b).map((slot) => [slot, undefined]));
-    table.observers.add(this);
+    table.observers.add(this.#beforeChange);
     this.bytes = this.#pieces(slices);
   }
 
-  beforeChange(slot: number, entry?: Entry): void {
+  readonly #beforeChange: ChangeObserver = (slot, entry) => {
     if (!this.#slots.has(slot)) return;
     if (entry === undefined) return void this.#entriesOf(slot);
     // An entry with a later position is new, or has been saved.
@@ -38,10 +35,10 @@ export class TableSnapshot implements Snapshot, ChangeObserver {
       // Only the checkpoint fails. The operation must run as it does on the replicas that make none.
       this.#failure = { error };
     }
-  }
+  };
 
   abort(): void {
-    this.#table.observers.delete(this);
+    this.#table.observers.delete(this.#beforeChange);
     this.#failure ??= { error: new Error('the snapshot was given up') };
   }
 
@@ -70,7 +67,7 @@ export class TableSnapshot implements Snapshot, ChangeObserver {
       }
       if (records.length > 0) yield joinRecords(records, false);
     } finally {
-      this.#table.observers.delete(this);
+      this.#table.observers.delete(this.#beforeChange);
     }
   }
 }

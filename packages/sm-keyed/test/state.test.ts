@@ -150,8 +150,8 @@ test('stateHash has little to do after many keys have changed, and its result is
   for (let n = 0; n < 60_000; n++) add(machine, `key ${n % 50_000}`, 'x'.repeat(40));
   let pauses = 0;
   await machine.stateHash(0, { pause: () => void pauses++ });
-  // A pause follows each 32 KiB. All keys would take more than a hundred.
-  expect(pauses).toBeLessThan(70);
+  // A pause follows each 4 KiB. All keys would take more than 800.
+  expect(pauses).toBeLessThan(560);
   expect(hashOf(await loaded(await save(machine), 65_536))).toBe(hashOf(machine));
 });
 
