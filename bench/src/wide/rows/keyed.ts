@@ -8,7 +8,7 @@ import type { Node, Snapshot, StateMachine } from 'gaios/engine';
 import { bare, syncedLog } from '../bare.ts';
 import { startNode } from '../nodes.ts';
 import type { Prepare, Row } from '../row.ts';
-import { inFlight, listOf, type Scene } from '../scene.ts';
+import { inFlight, listOf, warmUp, type Scene } from '../scene.ts';
 
 const ACCOUNTS = 1;
 const GROUPS = 2;
@@ -76,14 +76,18 @@ const payments =
     const node = await start(scene, make);
     const keys = listOf(1_000, () => scene.text(12));
     const balances = new Map<string, number>();
-    const call = async (key: string): Promise<unknown> =>
-      balances.set(key, Math.max(balances.get(key) ?? 0, (await pay(node, key)) as number));
+    const call = async (): Promise<void> => {
+      const key = keys[scene.below(keys.length)]!;
+      const cents = (await pay(node, key)) as number;
+      balances.set(key, Math.max(balances.get(key) ?? 0, cents));
+    };
+    const warm = await warmUp(scene, 'handle', CALLERS, call);
     return {
-      run: () => inFlight(scene.size, CALLERS, () => call(keys[scene.below(keys.length)]!)),
+      run: () => inFlight(scene.size, CALLERS, call),
       check: () =>
         equal(
           [...balances.values()].reduce((sum, cents) => sum + cents, 0),
-          scene.size,
+          warm + scene.size,
         ),
     };
   };
