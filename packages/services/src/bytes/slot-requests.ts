@@ -26,7 +26,7 @@ const SMALL_PAGE_BYTES = 4_096;
 const EXPORTS_AT_ONCE = 16;
 /** If those exports take this long, the next slot is exported alone, and the group's callers get as much time first, ms. */
 const SLOW_EXPORTS_MS = 20;
-/** How long a replica looks for empty slots, ms. The slots that it has not reached move one by one. */
+/** How long a replica looks for empty slots, ms. A spread asks again for the slots that it has not reached. */
 const EMPTY_SEARCH_MS = 1_000;
 
 type Reading = AttemptOptions & { readonly exports?: number; readonly consistency?: 'local' };

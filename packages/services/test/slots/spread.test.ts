@@ -159,3 +159,19 @@ test('a spread finishes if exportSlot is slow even for empty slots, as when it f
   const moves = await shards.complete(shards.node.spreadSlots(SHARDS, 3));
   expect(moves.length).toBeGreaterThanOrEqual(170);
 });
+
+test('the empty slots move together even if the voters are too busy to look at all of them at once', async () => {
+  class Busy extends Shards {
+    override async exportSlot(slot, after) {
+      await new Promise<void>((resolve) => shards.cluster.clock.setTimer(20, resolve));
+      return super.exportSlot(slot, after);
+    }
+  }
+  let movedAlone = 0;
+  const log = (_level: string, text: string) => void (text === 'a slot has moved' && movedAlone++);
+  shards = await ShardsCluster.start(() => new Busy(), { groupCount: 2, node: { logger: { log } } });
+  await fill([2, 4], 20_000);
+  const moves = await shards.complete(shards.node.spreadSlots(SHARDS, 3));
+  expect(moves.length).toBeGreaterThanOrEqual(170);
+  expect(movedAlone).toBe(moves.filter(({ slot }) => [0, 2, 4].includes(slot)).length);
+});

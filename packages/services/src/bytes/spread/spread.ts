@@ -170,9 +170,14 @@ export class Spread {
       pairs.set(`${from} ${to}`, pair);
       pair.slots.push(slot);
     }
-    await inParallel([...pairs.values()], this.#concurrency, async (pair) => {
-      for (const slot of await this.#parts.moves.moveEmpty({ smId: this.#smId, ...pair }, this.#limits))
-        this.#moved({ slot, from: pair.from, to: pair.to });
+    await inParallel([...pairs.values()], this.#concurrency, async ({ from, to, slots }) => {
+      // A voter looks for empty slots only for a limited time. So the rest is tried again, as long as any slot has moved.
+      while (slots.length > 0) {
+        const moved = await this.#parts.moves.moveEmpty({ smId: this.#smId, from, to, slots }, this.#limits);
+        if (moved.length === 0) return;
+        for (const slot of moved) this.#moved({ slot, from, to });
+        slots = slots.filter((slot) => !this.#slots[slot]!.isFixed);
+      }
     });
     return plan.filter(({ slot }) => !this.#slots[slot]!.isFixed);
   }
