@@ -1,12 +1,12 @@
 /**
- * The steady-state step of a settled group: its leader proposes the next instance, a follower accepts it, and the
- * leader counts the vote. A node takes this step for many groups at once, with one message in each direction
- * (packages/engine/src/driver/coalescing.ts).
+ * The fast path of a group with a stable leader. In one steady-state *step*, the leader proposes the next instance, a
+ * follower accepts it, and the leader counts the vote. A node takes this step for many groups at once, with one message
+ * in each direction (packages/engine/src/driver/coalescing.ts).
  *
- * Each method does exactly what the replica would do with the same proposals, `Accept` or `AcceptReply`
- * (steady-state.long.test.ts compares them). If anything else is under way in the group, it returns undefined and
- * leaves the step to them. So this file states no rule of the protocol a second time. It only says when nothing but
- * this step is to be done.
+ * Each method does exactly what the replica's general code would do with the same proposals, `Accept` or `AcceptReply`
+ * (steady-state.long.test.ts compares the two). If anything else is under way in the group, the method returns
+ * undefined, and the general code handles the input. So this file does not repeat any rule of the protocol. It only
+ * recognizes when the step is all that there is to do.
  */
 
 import type { Acceptor } from './acceptor/acceptor.ts';
@@ -31,7 +31,7 @@ import type { PendingProposals } from './requests/pending-proposals.ts';
 import { sharedDeadline } from './util/aligned-deadline.ts';
 import type { Replication } from './proposer/replication.ts';
 
-/** What follows from a vote that decides nothing. */
+/** The empty effects that `count` returns when a vote decides nothing. */
 export const NO_EFFECTS: Effects = {
   write: undefined,
   sends: NONE,
@@ -91,7 +91,8 @@ export class SteadyState implements ReplicaSteps {
     if (!this.#isSettledUnder(from, ballot, gid) || !this.#isNext(instanceId, ballot)) return undefined;
     leader.chosenUpTo = Math.max(leader.chosenUpTo, instanceId - 1);
     learning.advance();
-    // The handler of `Accept` goes on from here, and reports the difference.
+    // If the checksums of the two logs differ, leave the fast path. The handler of `Accept` continues from this state,
+    // and reports the difference.
     if (learner.checksum !== checksum) return undefined;
     this.#state.heardGid = gid;
     learning.hear(from.nodeId, instanceId - 1);
@@ -126,7 +127,8 @@ export class SteadyState implements ReplicaSteps {
   }
 
   get deadlineMs(): number {
-    // The row with `chosenUpTo` is written after `retryMinMs` at the latest (`Replica.deadlineMs`).
+    // Include the deadline for storing `chosenUpTo`. The replica writes that row after `retryMinMs` at the latest (see
+    // `Replica.deadlineMs`).
     const metaMs = sharedDeadline(this.#state.nowMs, this.#options.tuning.retryMinMs);
     return Math.min(this.#parts.replication.deadlineMs, metaMs);
   }
@@ -137,7 +139,10 @@ export class SteadyState implements ReplicaSteps {
     return effects;
   }
 
-  /** Makes one value of the leader's own proposals, without putting them into its queue. */
+  /**
+   * Batches the leader's own pending proposals into one value, without putting them into the leader's queue first.
+   * Returns undefined if the general code must handle them.
+   */
   #ownBatch(bytesMax: number): Batched | undefined {
     const { ballot } = this.#state.proposer;
     const { pipeline, pending } = this.#parts;
@@ -154,7 +159,7 @@ export class SteadyState implements ReplicaSteps {
     return { value, origins: NONE };
   }
 
-  /** Makes one value of all that other nodes have forwarded, and of the leader's own proposals. */
+  /** Batches the leader's own proposals, and all proposals that other nodes have forwarded, into one value. */
   #queuedBatch(bytesMax: number): Batched | undefined {
     const { forwarding, pipeline, voterStatus } = this.#parts;
     forwarding.handOver(voterStatus.isBound);
@@ -182,7 +187,11 @@ export class SteadyState implements ReplicaSteps {
     return this.#parts.lease.isFortifiedBy(from, ballot) && mayVote(configuration, this.#options.self);
   }
 
-  /** Whether at most the instance before it is not concluded yet, and will be by this message. */
+  /**
+   * Whether `instanceId` directly follows the instances that this follower has. Every earlier instance must be known as
+   * chosen, except that the last may be only accepted, at the same ballot. The leader's message shows that this last
+   * instance is chosen too.
+   */
   #isNext(instanceId: number, ballot: Ballot): boolean {
     const { acceptor, learner } = this.#state;
     const { size } = acceptor.accepted;

@@ -1,6 +1,7 @@
 /**
- * Holds back the effects of one group until the write that each one names is durable (rules 1 and 6). The writes of a
- * group become durable in order, so one number tells which are.
+ * Holds back each effect of one group until the write that the effect depends on is durable (ordering rules 1 and 6 in
+ * docs/internals/invariants.md). The writes of a group become durable in order, so a single sequence number tells which
+ * of them are durable.
  */
 
 import {
@@ -20,7 +21,7 @@ export interface DurabilityTarget {
   chosen(instances: readonly ChosenInstance[]): void;
   load(load: Load): void;
   readonly installations: {
-    /** A checkpoint now replaces everything up to this instance. */
+    /** Called when the installation of a checkpoint is durable. The checkpoint replaces the log up to this instance. */
     durable(instanceId: number): void;
   };
 }
@@ -58,7 +59,10 @@ export class DurabilityQueue {
     else this.#loads = appended(this.#loads, load);
   }
 
-  /** In the order of instances: nothing overtakes what is already held back. */
+  /**
+   * Passes chosen instances on once the write `after` is durable. They keep their order, so they also wait for earlier
+   * instances that are still held back.
+   */
   chosen(instances: readonly ChosenInstance[], after: WriteSeq): void {
     if (instances.length === 0) return;
     if (after <= this.#durable && this.#chosen.length === 0) this.#to.chosen(instances);
@@ -76,7 +80,7 @@ export class DurabilityQueue {
     else this.#waiting = appended(this.#waiting, waiting);
   }
 
-  /** The group's writes up to `upTo` are durable. */
+  /** Records that the group's writes up to `upTo` are durable, and releases the effects that waited for them. */
   persisted(upTo: WriteSeq): void {
     this.#durable = upTo;
     const sends = this.#sends;
@@ -97,7 +101,7 @@ export class DurabilityQueue {
     }
   }
 
-  /** The group has stopped. Discards everything that is held back. */
+  /** Discards all effects that are held back. Called when the group has stopped. */
   clear(): void {
     this.#sends = NONE;
     this.#loads = NONE;

@@ -25,14 +25,14 @@ interface Turns {
   readonly turn: number;
   readonly nowMs: number;
   readonly wallMs: number;
-  /** An input is about to begin, and a turn with it. */
+  /** Begins a turn unless one has begun. Called before an input is passed to the replica. */
   begin(): void;
 }
 
 export interface ReplicaGuard {
-  /** Effects have to be taken at the end of this turn. */
+  /** Called when the replica gets an input that may cause effects, so that they are taken at the end of this turn. */
   entering(): void;
-  /** An input threw. */
+  /** Called when the replica has thrown while handling an input. It stops the group. */
   stop(error: unknown): void;
 }
 
@@ -57,13 +57,13 @@ export class GuardedReplica {
     return this.#replica.deadlineMs;
   }
 
-  /** `ReplicaSteps.deadlineMs` */
+  /** The next deadline after a step of the fast path. See `ReplicaSteps.deadlineMs`. */
   get stepDeadlineMs(): number {
     return this.#replica.steps.deadlineMs;
   }
 
   receive(from: Speaker, message: Message, gid: number): void {
-    // No closure, because this runs for every message.
+    // This does not use `#input`, to avoid allocating a closure for every message.
     if (this.#closed) return;
     try {
       this.#turns.begin();
@@ -74,7 +74,7 @@ export class GuardedReplica {
     }
   }
 
-  /** `ReplicaSteps.propose` */
+  /** Proposes the next instance on the fast path. See `ReplicaSteps.propose`. */
   proposeNext(bytesMax: number): Proposed | undefined {
     if (this.#closed) return undefined;
     try {
@@ -86,7 +86,7 @@ export class GuardedReplica {
     }
   }
 
-  /** `ReplicaSteps.accept` */
+  /** Accepts the next instance on the fast path. See `ReplicaSteps.accept`. */
   acceptNext(from: Speaker, gid: number, next: NextInstance): Effects | undefined {
     if (this.#closed) return undefined;
     try {
@@ -99,7 +99,7 @@ export class GuardedReplica {
     }
   }
 
-  /** `ReplicaSteps.count` */
+  /** Counts votes on the fast path. See `ReplicaSteps.count`. */
   countNext(voters: readonly Speaker[], gid: number, vote: Vote): Effects | undefined {
     if (this.#closed) return undefined;
     try {
@@ -112,9 +112,9 @@ export class GuardedReplica {
     }
   }
 
-  /** Returns 0 if the replica has stopped. */
+  /** Passes proposals to the replica, and returns the seq of the first. Returns 0 if the replica has stopped. */
   propose(requests: readonly ProposalRequest[]): number {
-    // No closure, because this runs for every call.
+    // This does not use `#input`, to avoid allocating a closure for every call.
     if (this.#closed) return 0;
     try {
       this.#enter();
@@ -131,7 +131,7 @@ export class GuardedReplica {
 
   giveUp(seq: number): 'never-sent' | 'sent' | 'settled' {
     if (!this.#closed) return this.#input(() => this.#replica.giveUp(seq)) ?? 'sent';
-    // The replica sends nothing any more. It can still tell whether the proposal was sent before.
+    // Ask even a stopped replica. It sends nothing any more, but it can still tell whether it had sent the proposal.
     try {
       return this.#replica.giveUp(seq);
     } catch {
@@ -140,7 +140,7 @@ export class GuardedReplica {
   }
 
   executed(upTo: number, own: { readonly done: readonly number[]; readonly early: readonly number[] }): void {
-    // No closure, because this runs for nearly every turn.
+    // This does not use `#input`, to avoid allocating a closure in nearly every turn.
     if (this.#closed) return;
     try {
       this.#turns.begin();
@@ -195,7 +195,7 @@ export class GuardedReplica {
     return this.#input(() => this.#replica.truncate(below)) ?? false;
   }
 
-  /** Returns the write that stores the present `chosenUpTo`. */
+  /** Makes the replica store its present `chosenUpTo`, and returns the sequence number of that write. */
   flush(): number {
     this.#input(() => this.#replica.flush());
     return this.#closed ? 0 : this.#replica.chosenWriteSeq;
@@ -233,12 +233,14 @@ export class GuardedReplica {
     this.#input(() => this.#replica.tick());
   }
 
-  /** Returns undefined if the replica has stopped. */
+  /** Takes the replica's pending effects. Returns undefined if the replica has stopped. */
   take(readClock: () => number): Effects | undefined {
     return this.#input(() => this.#replica.take(readClock));
   }
 
-  /** Stops the replica for good. If it is sound, returns its last effects. */
+  /**
+   * Stops the replica for good, and returns its last effects. Returns undefined if it throws or had already stopped.
+   */
   stop(reason: string): Effects | undefined {
     if (this.#closed) return undefined;
     this.#closed = true;
@@ -246,7 +248,7 @@ export class GuardedReplica {
       this.#replica.stop(reason);
       return this.#replica.take();
     } catch {
-      // A broken replica has nothing left to say.
+      // Ignore the error. A replica that throws is broken, so its effects must not be used.
       return undefined;
     }
   }

@@ -1,7 +1,8 @@
 /**
- * Limits the log that all groups together have read for one peer, and that the peer has not acknowledged. Each group has
- * a window of its own (core learner/learn-server.ts), but a node that returns asks in all its groups at once. The groups
- * take turns, a page at a time. Peers do not share a budget, so that a slow one delays no other.
+ * Limits how many bytes of log this node has read for one lagging peer without an acknowledgement, summed over all
+ * groups. Each group has a window of its own (core learner/learn-server.ts), but a node that returns after an absence
+ * asks for the log of all its groups at once. The groups take turns, one page of log at a time. Each peer has its own
+ * budget, so that a slow peer delays no other.
  */
 
 import type { Load } from '@gaios/core';
@@ -9,7 +10,7 @@ import type { Clock, LogRecord } from '@gaios/sm-base';
 import type { Tuning } from '../api/tuning.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 
-/** The budget, in windows of one group. */
+/** The budget for one peer, as a multiple of the window of one group (`learnWindowBytes`). */
 const WINDOWS = 4;
 
 export interface LearnBudgetParts {
@@ -20,12 +21,15 @@ export interface LearnBudgetParts {
   readonly isSending: (peer: number, groupIdx: number) => boolean;
 }
 
-/** Reads a page, and sends it. Never rejects. */
+/** Reads a page of the log, sends it to the peer, and resolves with its records. Never rejects. */
 type Serve = () => Promise<readonly LogRecord[]>;
 
 interface Page {
   readonly groupIdx: number;
-  /** Infinity while it is being read. It then counts with its largest size. */
+  /**
+   * The last instance in the page. It is Infinity while the page is being read, and `bytes` is then the largest size
+   * that the page may have.
+   */
   upTo: number;
   bytes: number;
 }
@@ -38,7 +42,10 @@ export class LearnBudget {
     this.#parts = parts;
   }
 
-  /** Calls `serve` when there is room, unless the group asks for another page for that peer first. */
+  /**
+   * Calls `serve` when the peer's budget has room. If the group asks for another page for the same peer before then,
+   * the new request replaces this request.
+   */
   load(groupIdx: number, { peer, bytesMax }: Load, serve: Serve): void {
     if (!this.#peers.has(peer)) this.#peers.set(peer, new PeerBudget(peer, this.#parts));
     this.#peers.get(peer)!.load(groupIdx, bytesMax, serve);
@@ -55,7 +62,7 @@ class PeerBudget implements Due {
   readonly #peer: number;
   readonly #parts: LearnBudgetParts;
   readonly #waiting = new Map<number, { readonly bytesMax: number; readonly serve: Serve }>();
-  /** The oldest first. */
+  /** The pages that count against the budget, oldest first. */
   readonly #pages = new Set<Page>();
   #bytes = 0;
 
@@ -70,8 +77,9 @@ class PeerBudget implements Due {
   }
 
   /**
-   * A peer does not acknowledge a page that it no longer wants. So a page stands for the earlier ones that have arrived: a small
-   * one for those of its group, and a large one for all.
+   * Releases the budget of an acknowledged page. A peer does not acknowledge a page that it no longer wants, so this
+   * also releases earlier pages that are no longer being sent. For a small page, it releases the earlier pages of the
+   * same group. For a large page, it releases the earlier pages of all groups.
    */
   acknowledged(groupIdx: number, upTo: number): void {
     const earlier: Page[] = [];
@@ -87,7 +95,10 @@ class PeerBudget implements Due {
     this.#serveWaiting();
   }
 
-  /** Nothing was acknowledged for long, so the pages that are no longer on their way are lost or unwanted. */
+  /**
+   * Releases all pages that are no longer being sent. The peer has acknowledged nothing for a long time, so these pages
+   * are lost or unwanted.
+   */
   onDue(): void {
     this.#releaseArrived(this.#pages);
     this.#serveWaiting();

@@ -1,7 +1,7 @@
 /**
- * Collects what one turn sends to each peer, so that the messages of all groups leave in one payload. Steps that groups
- * take together have a payload of their own (coalescing.ts). Values that would delay urgent messages are left to the link
- * to the peer (links/link.ts).
+ * Collects what one turn sends to each peer, so that the messages of all groups leave in one payload. The combined
+ * messages of the fast path have a payload of their own (coalescing.ts). A message whose values would delay urgent
+ * messages is handed to the flow control of the peer's link instead (links/link.ts).
  */
 
 import type { Transport } from '@gaios/sm-base';
@@ -46,7 +46,7 @@ export class Outbox {
   readonly #limits: OutboxLimits;
   readonly #peers = new Map<number, PeerOutbox>();
   #waiting: PeerOutbox[] = [];
-  /** The last encoded payload. */
+  /** The last encoded payload. It is reused if the next peer gets the same messages. */
   #encoded: Encoded | undefined;
 
   constructor(transport: Transport, links: Links, limits: OutboxLimits) {

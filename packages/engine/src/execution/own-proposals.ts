@@ -48,7 +48,10 @@ export class OwnProposals {
     this.#early = appended(this.#early, seq);
   }
 
-  /** The request was executed before, on this node or according to a checkpoint. */
+  /**
+   * Answers a proposal with the remembered result of its request, which this node has executed before or a checkpoint
+   * contains.
+   */
   answered(seq: number, answer: Remembered): void {
     if (answer === 'expired') return this.skipped(seq, 'expired');
     const { instanceId, batchIndex, result } = answer;
@@ -57,8 +60,8 @@ export class OwnProposals {
   }
 
   /**
-   * Called after a checkpoint was restored, which may cover own proposals. Those that may still be executed are
-   * proposed again. `state` is the state of the checkpoint.
+   * Settles this process's waiting proposals after a checkpoint was restored, since the checkpoint may contain some of
+   * them. Proposals that may still be executed are proposed again. `state` is the state of the checkpoint.
    */
   restored(state: ReplayState): void {
     for (const [seq, request] of this.#proposals.waiting()) {

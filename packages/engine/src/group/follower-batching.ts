@@ -1,7 +1,8 @@
 /**
- * Lets a follower execute several instances together, which takes less CPU time than one by one. It votes at once in any
- * case, and waits only while nobody on its node could notice. So it executes at once after a recent call, and for a watcher, a
- * live view or a listener for `executed`. Only the entries of typed machines wait.
+ * Lets a follower put off execution briefly, so that it executes several instances together, which takes less CPU time
+ * than one by one. The follower still votes at once. It puts off execution only while nobody on its node could notice.
+ * So it executes at once after a recent call, and if there is a watcher, a live view or a listener for `executed`. Only
+ * the entries of typed machines are put off.
  */
 
 import type { ChosenInstance } from '@gaios/core';
@@ -9,11 +10,20 @@ import { decodeBatch } from '@gaios/sm-base';
 import type { Due } from '../util/deadlines.ts';
 import type { GroupShared } from './types.ts';
 
-/** The longest time from one execution to the next. So the first instance after a pause never waits. */
+/**
+ * Execution is put off until at most this long after the previous execution. So the first instance after a pause never
+ * waits.
+ */
 const INTERVAL_MS = 20;
-/** A batch ends once it is expected to take this long, since the follower cannot vote while it executes. */
+/**
+ * The follower stops collecting instances once their execution is expected to take this long, since it cannot vote
+ * while it executes.
+ */
 const WORK_MS_MAX = 1;
-/** Nothing waits for this long after a call on this node, since the next call would have to wait for the whole batch. */
+/**
+ * For this long after a call on this node, execution is not put off, since the next call would have to wait for all
+ * collected instances.
+ */
 const AFTER_CALL_MS = 1_000;
 
 interface BatchingGroup {
@@ -40,7 +50,7 @@ export class FollowerBatching implements Due {
     this.#shared = shared;
   }
 
-  /** Returns whether the execution of these instances waits. If so, the group is woken later. */
+  /** Returns whether the execution of these instances is put off. If so, a deadline wakes the group later. */
   postpones(instances: readonly ChosenInstance[]): boolean {
     const group = this.#group;
     const { clock, deadlines, telemetry, listener } = this.#shared;
@@ -55,7 +65,7 @@ export class FollowerBatching implements Due {
     return true;
   }
 
-  /** Executes all that waits. */
+  /** Runs the executor, and measures how long the instances that were put off take to execute. */
   run(executor: { run(): void }): void {
     const { clock, deadlines, driver } = this.#shared;
     if (this.#group.calls > 0) this.#calledMs = driver.nowMs;
@@ -72,7 +82,10 @@ export class FollowerBatching implements Due {
     this.#group.wake();
   }
 
-  /** Machines on bytes may tell their program of each change, and other nodes wait for the built-in machines. */
+  /**
+   * Whether all proposals in this instance may be executed late. That is never true for a plain `StateMachine`, which
+   * may tell its program of each change, nor for the built-in machines, for which other nodes wait.
+   */
   readonly #mayLag = ({ value }: ChosenInstance): boolean => {
     try {
       const { proposals } = decodeBatch(value);
@@ -81,7 +94,7 @@ export class FollowerBatching implements Due {
         proposals.every(({ smId }) => this.#shared.listener.mayLag(this.#group.groupIdx, smId))
       );
     } catch {
-      // The executor stops the group for a value that it cannot read.
+      // Do not put off a value that cannot be decoded. The executor stops the group when it reaches that value.
       return false;
     }
   };

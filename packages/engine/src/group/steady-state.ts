@@ -1,5 +1,6 @@
 /**
- * The short path of a settled group (core steady-state.ts), which driver/coalescing.ts takes for many groups at once.
+ * Connects one group to the fast path for a stable leader (core steady-state.ts), which driver/coalescing.ts takes for
+ * many groups at once.
  */
 
 import {
@@ -70,7 +71,8 @@ export class GroupSteadyState implements CoalescedGroup {
     const { links } = this.#shared.driver.outbox;
     let shared = to;
     for (const nodeId of to) {
-      // A shared message goes on the consensus channel, which may have no room, or would overtake a large value.
+      // Send a separate `Accept` to a follower whose link does not admit the shared message. The shared message goes on
+      // the consensus channel, where it may find no room, or would overtake a large value.
       if (links.at(nodeId)?.admits(this.groupIdx, 'Accept', next.value.length) !== false) continue;
       this.#group.send({ to: nodeId, gid: this.gid, message: acceptOf(next), after: 0 });
       shared = shared.filter((each) => each !== nodeId);
@@ -80,7 +82,7 @@ export class GroupSteadyState implements CoalescedGroup {
 
   accept(from: Speaker, gid: number, next: NextInstance): boolean {
     const effects = this.#replica.acceptNext(from, gid, next);
-    // A follower has no deadlines because of this.
+    // Unlike `#perform`, this sets no deadline, because accepting a value gives a follower nothing to do later.
     if (effects !== undefined) this.#shared.driver.performStep(this.#group, effects);
     return effects !== undefined;
   }
@@ -96,8 +98,9 @@ export class GroupSteadyState implements CoalescedGroup {
   }
 
   /**
-   * An earlier deadline is left as it is. When it comes, the group finds out when the next one is. Within
-   * `announceDelayMs`, that is soon enough for all that a step begins.
+   * Performs the effects of a step on the leader, and makes sure that the group has a deadline. An earlier deadline is
+   * kept, since the group computes its next deadline when that deadline comes. If the present deadline is within
+   * `announceDelayMs`, it is soon enough for anything that a step starts, so no new deadline is computed.
    */
   #perform(effects: Effects): void {
     const { driver, deadlines } = this.#shared;

@@ -1,14 +1,16 @@
 /**
- * Heartbeats and support between this node and each peer, and whether a peer is up (docs/internals/protocol.md,
- * "Leases"). This works per node, so ten thousand idle groups cost no more than one. `Support` (packages/master)
- * decides what is granted and relied on. This file gives it messages, timers and clock readings, each taken at the
- * moment it is needed.
+ * Exchanges heartbeats with each peer, and tracks whether the peer is up. The heartbeats also carry *support*, on which
+ * the leases of leaders rest (docs/internals/protocol.md, "Leases"). This works per node, so ten thousand idle groups
+ * cost no more than one. The class `Support` (packages/master) decides which support is granted and relied on. This
+ * file gives it messages, timers and clock readings, and takes each reading at the moment it is needed.
  *
  * A peer is up while there is a connection to it and this node supports it: this node hears the peer, and the peer
- * shows that it hears this node. The marks of flow control show that, too, so a peer whose data keeps arriving stays up.
+ * shows that it hears this node. The messages of flow control show that too, so a peer whose data keeps arriving stays
+ * up.
  *
  * A node sends no heartbeats after a storage error, nor while it stands aside because its disk is slow (slow-disks.ts).
- * After a pause of this process, the messages that waited are received before support is withdrawn from anybody (pauses.ts).
+ * After a pause of this process, the node first receives the messages that have waited, and only then withdraws support
+ * from any peer (pauses.ts).
  */
 
 import type { Clock, Identity, Transport } from '@gaios/sm-base';
@@ -54,21 +56,23 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
   /** Stores the record, then calls `stored`. */
   readonly store: (record: Uint8Array, stored: () => void) => void;
   /**
-   * The number of durable commits on this node's disk, for its heartbeats. `heartbeat` passes on what a peer reports
-   * about its disk.
+   * Returns the number of durable commits on this node's disk, which this node reports in its heartbeats. The next
+   * callback, `heartbeat`, receives the same report from each peer.
    */
   readonly commits: () => number;
   readonly heartbeat: (peer: Identity, message: PairMessageOf<'Heartbeat'>) => void;
   readonly refusalBy: (nodeId: number) => string | undefined;
-  /** The voters of all groups of this node, each once. */
+  /** Returns the voters of all groups of this node, without duplicates. */
   readonly voters: () => Side;
   /** Whether large values are on their way to that peer. */
   readonly isSendingBulk: (nodeId: number) => boolean;
   readonly up: (peer: Identity) => void;
   readonly down: (nodeId: number) => void;
-  /** A peer's support for this node has begun or lapsed. */
+  /** Called when a peer's support for this node has begun or lapsed. */
   readonly supportChanged: (nodeId: number) => void;
-  /** This node or a peer now supports other nodes than before, so other nodes may be able to become leader. */
+  /**
+   * Called when this node or a peer has changed which nodes it supports. Other nodes may then be able to become leader.
+   */
   readonly supportersChanged: () => void;
 }
 
@@ -79,17 +83,22 @@ interface Peer {
   up: boolean;
   /** Whether a message has arrived over this connection. */
   heard: boolean;
-  /** Whether an extra heartbeat has acknowledged the peer's first answer. */
+  /** Whether this node has sent the one extra heartbeat that follows the peer's first answer without support. */
   greeted: boolean;
   /** The last heartbeat over this connection. It tells what the peer's release can do. */
   lastHeartbeat?: PairMessageOf<'Heartbeat'>;
-  /** From its last heartbeat over any connection. 0: the heartbeat named no version. */
+  /**
+   * The peer's SQLite version, from its last heartbeat over any connection. It is 0 if that heartbeat named no version.
+   */
   sqliteVersion?: number;
-  /** When `dataArrived` was last called for it. */
+  /** When `dataArrived` was last called for this peer. */
   dataMs?: number;
 }
 
-/** Peers would refuse a heartbeat with a time before 1970, and a wrong clock must not cost a node its support. */
+/**
+ * Turns a wall-clock time into a positive integer for a heartbeat. Peers would refuse a heartbeat with a time before
+ * 1970, and a wrong clock must not cost a node its support.
+ */
 const sendable = (ms: number): number => Math.max(1, Math.floor(ms));
 
 /** SQLite's own number for a version: 3_045_001 for 3.45.1. */
@@ -161,17 +170,17 @@ export class PeerLiveness implements Due {
     return [...this.#peers.keys()];
   }
 
-  /** Whether this node keeps a link to that one, or tries to. */
+  /** Whether this node keeps a link to the given node, or tries to. */
   isPeer(nodeId: number): boolean {
     return this.#peers.has(nodeId);
   }
 
-  /** See `Pauses`. */
+  /** After a pause of this process, no support is withdrawn before this time. See `Pauses`. */
   get graceUntilMs(): number {
     return this.pauses.graceUntilMs;
   }
 
-  /** The process that runs as that node, while it is up. */
+  /** Returns the identity of the process that runs as the given node, or undefined if the node is not up. */
   speaker(nodeId: number): Identity | undefined {
     const peer = this.#peers.get(nodeId);
     return peer?.up === true ? peer.identity : undefined;
@@ -188,7 +197,10 @@ export class PeerLiveness implements Due {
     return identity && lastHeartbeat && (lastHeartbeat.wireVersion ?? 1);
   }
 
-  /** Whether that node had this node's SQLite when it was last heard, as far as both name one. Undefined: it was never heard. */
+  /**
+   * Whether the given node had the same SQLite version as this node at its last heartbeat. The answer is also true if
+   * either node names no version. It is undefined if no heartbeat has come from that node.
+   */
   hasSameSqlite(nodeId: number): boolean | undefined {
     const own = this.sqliteVersion;
     if (own === undefined || nodeId === this.#parts.self.nodeId) return true;
@@ -200,7 +212,7 @@ export class PeerLiveness implements Due {
     return this.#peers.get(nodeId)?.up ?? false;
   }
 
-  /** Whether a peer that is up reaches that node. */
+  /** Whether some peer that is up reports that it reaches the given node. */
   isReachedByPeer(nodeId: number): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     return this.nodeIds.some((peer) => this.isUp(peer) && this.support.supports(peer, nodeId, nowMs));
@@ -212,8 +224,8 @@ export class PeerLiveness implements Due {
   }
 
   /**
-   * Whether a node does not support the leader, as far as this node knows: from its own support, or from the peer's
-   * last heartbeat.
+   * Whether the node `nodeId` is known not to support `leader`. For this node itself, the answer comes from its own
+   * table of support. For a peer, it comes from the peer's last heartbeat.
    */
   isFreeOf(nodeId: number, leader: number): boolean {
     const { self, clock } = this.#parts;
@@ -222,8 +234,8 @@ export class PeerLiveness implements Due {
   }
 
   /**
-   * How far the peer's wall clock is ahead, if its heartbeat took half a round trip to arrive. Only the metrics use
-   * this.
+   * Estimates how far the peer's wall clock is ahead, assuming that its heartbeat took half a round trip to arrive.
+   * Only the metrics use this.
    */
   clockOffsetMs(nodeId: number): number | undefined {
     const aheadMs = this.clocks.aheadMs(nodeId, this.#read());
@@ -231,13 +243,14 @@ export class PeerLiveness implements Due {
     return aheadMs === undefined || roundTripMs === undefined ? undefined : aheadMs + roundTripMs / 2;
   }
 
-  /** Whether the computer has slept since the last reaction to a sleep. */
+  /** Whether the computer was suspended, and `#noticeSleep` has not handled that yet. */
   get hasSlept(): boolean {
     return this.pauses.hasSlept;
   }
 
   /**
-   * A clock reading to check a lease with. If the computer has slept, all support that it relied on is dropped first.
+   * Reads the monotonic clock for checking a lease. If the computer was suspended, this first drops all support that
+   * this node relied on.
    */
   leaseReading(): number {
     this.#noticeSleep();
@@ -251,7 +264,7 @@ export class PeerLiveness implements Due {
     this.onDue(this.pauses.lastSeenMs);
   }
 
-  /** Stops the heartbeats because the storage has failed. The peers notice. */
+  /** Stops sending heartbeats, for example because the storage has failed. The peers then see this node as down. */
   silence(): void {
     this.#silent = true;
   }
@@ -262,8 +275,8 @@ export class PeerLiveness implements Due {
   }
 
   /**
-   * Withdraws all support. Resolves when no peer relies on it any more and the disk records that, so that the next
-   * start need not wait.
+   * Withdraws this node's support from all peers. Resolves when no peer relies on that support any more and the disk
+   * records this, so that the next start need not wait for old support to expire.
    */
   stopCleanly(): Promise<void> {
     if (this.#silent) return Promise.resolve();
@@ -316,8 +329,8 @@ export class PeerLiveness implements Due {
       this.#parts.heartbeat(from, message);
     }
     this.#settle();
-    // The next heartbeat is sent at once, so that the two nodes support each other after two round trips, not after as
-    // many intervals.
+    // After the peer's first message, and after its first answer without support, send a heartbeat at once. The two
+    // nodes then support each other after two round trips instead of two heartbeat intervals.
     const isUnsupported = message.kind === 'HeartbeatAnswer' && message.epoch === 0;
     if (isFirst || (isUnsupported && !peer.greeted)) {
       if (isUnsupported) peer.greeted = true;
@@ -331,7 +344,10 @@ export class PeerLiveness implements Due {
     return !this.#silent && !this.disks.standsAside;
   }
 
-  /** Data or its acknowledgement has come from a peer that sends heartbeats. If those are late, the link is only busy. */
+  /**
+   * Prolongs the support for a peer from which data or an acknowledgement has arrived. Call this only for a peer that
+   * still sends heartbeats. If its heartbeats are late although data arrives, the link is only busy.
+   */
   dataArrived(from: Identity): void {
     const peer = this.#peers.get(from.nodeId);
     if (peer?.up !== true) return;
@@ -388,7 +404,10 @@ export class PeerLiveness implements Due {
     return { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
   }
 
-  /** A node that stands aside still reports its slow disk, so that its peers can tell why it is down. */
+  /**
+   * Reports a slow disk to the peers. A node does this even after it has stopped its heartbeats because of that disk,
+   * so that its peers can tell why it is down.
+   */
   #reportDisk(): void {
     if (this.#silent) return;
     for (const { nodeId, identity } of this.#peers.values()) {
@@ -406,7 +425,10 @@ export class PeerLiveness implements Due {
     this.clusterClock.clear();
   }
 
-  /** Does what `Support` asks for. Its table has already changed: epochs advance before any group acts on them. */
+  /**
+   * Performs the pending effects of `Support`: sends its messages, stores its record, and handles its events. `Support`
+   * has updated its table by then, so an epoch always advances before any group acts on the change.
+   */
   #settle(): void {
     const { sends, events, record } = this.support.take();
     for (const send of sends) this.#send(send);

@@ -59,8 +59,9 @@ export class PeerSender {
   }
 
   /**
-   * Sends a forwarded call, or its answer, on the bulk channel. There it cannot crowd out votes. Each group has one
-   * lane for all sizes, so its calls keep their order, and do not wait for the bursts of other groups.
+   * Sends a forwarded call, or its answer, on the bulk channel, where it cannot crowd out votes. Each group has one
+   * queue (lane) on the link for forwarded calls of all sizes. So a group's calls keep their order, and do not wait for
+   * the bursts of other groups.
    */
   forward(to: number, groupIdx: number, forwarded: ForwardMessage): void {
     const message = { seenMs: this.#seenMs(), ...forwarded };

@@ -1,39 +1,49 @@
 /**
- * The admission queue of one group: the calls that wait for room in the log, or for the queries before them
- * (docs/capacity.md). Here a caller that leaves costs nothing. Each caller has a *lane*. The invariants:
+ * The admission queue of one group. It holds the proposals that wait for room in the log, or the queries that wait for
+ * earlier queries (docs/capacity.md). A call that is cancelled while it waits here has cost no work. Each caller has
+ * its own sub-queue, called a *lane*. The invariants:
  *
- * 1. Urgent lanes come before all others. Once they have kept the others waiting for a whole window, they leave them a share.
- * 2. Lanes that wait get equal shares of the group's time. So cheap calls do not queue up behind another caller's slow ones.
+ * 1. Urgent lanes go first. Once they have passed the others by a whole window of work, the others get a share.
+ * 2. Waiting lanes get equal shares of the group's time, so cheap calls do not wait behind another caller's slow calls.
  * 3. A lane that promises an order is served in that order.
  *
- * The turns follow self-clocked fair queueing (Golestani, 1994): a call is due at the virtual time of the call that was
- * served last, plus its own cost.
+ * The lanes take turns by self-clocked fair queueing (Golestani, 1994): a call is due at the virtual time of the call
+ * that was served last, plus its own cost.
  */
 
 import { Heap, InvariantViolation, type HeapItem } from '@gaios/sm-base';
 
-/** Even a call that seems to cost nothing advances the virtual time, so that no lane waits for ever. */
+/**
+ * The least cost of a call. Even a call that seems to cost nothing must advance the virtual time, so that no lane waits
+ * for ever.
+ */
 const COST_MIN = 1e-4;
 
-/** Under a flood of urgent calls, these get so many times as much of the group's time as the ordinary ones. */
+/** Under a flood of urgent calls, urgent calls get this many times as much of the group's time as ordinary calls. */
 const URGENT_WEIGHT = 3;
 
 export interface Lane {
   /** Calls with the same id share a lane. */
   readonly id: string;
   /**
-   * - `none`: the calls may be served in any order.
-   * - `kept`: they are served in the order in which they came.
-   * - `chained`: moreover, a call is dropped with an earlier one of this kind, since it could run only out of order.
+   * The order in which the lane's calls are served.
+   * - `none`: any order.
+   * - `kept`: the order in which they came.
+   * - `chained`: like `kept`, and dropping a call also drops the later chained calls, since they could only run
+   *   out of order.
    */
   readonly order: 'none' | 'kept' | 'chained';
-  /** Only for the log: the machine and the key of the one call that has this object. */
+  /**
+   * The machine and the key of the call, for log messages only. A `Lane` object with this field belongs to a single
+   * call.
+   */
   readonly about?: { readonly smId: number; readonly key: string | undefined } | undefined;
-  /** Its calls keep something alive, such as a lock. */
+  /** Whether the lane's calls go before ordinary calls, because they keep something alive, such as a lock. */
   readonly isUrgent?: boolean | undefined;
   /**
-   * Its caller is in another process, and ends a cancelled call by itself. A signal then only drops a call that has not entered
-   * the log. To give one up in the log would leave a gap, which holds up the calls of all callers.
+   * Whether the caller is in another process. Such a caller ends a cancelled call by itself, so an abort signal only
+   * drops a call that has not entered the log. Giving up a call that is in the log would leave a gap in this node's
+   * sequence of proposals, which holds up the calls of all callers.
    */
   readonly isRemote?: boolean | undefined;
 }
@@ -41,16 +51,16 @@ export interface Lane {
 export interface QueuedCall {
   readonly lane: Lane;
   readonly startMs: number;
-  /** How many calls of users it stands for. */
+  /** The number of user calls that this entry stands for. */
   readonly weight: number;
-  /** Belongs to `AdmissionQueue`. */
+  /** Whether the call is in the queue. Only `AdmissionQueue` sets this field. */
   isQueued: boolean;
 }
 
 interface Queued<T> extends HeapItem {
   readonly id: string;
   readonly turns: Turns<T>;
-  /** From `head` on. Some of them have left. */
+  /** The lane's calls, from the index `head` on. The list may still hold removed calls, whose `isQueued` is false. */
   calls: T[];
   head: number;
   size: number;
@@ -73,7 +83,10 @@ export class AdmissionQueue<T extends QueuedCall> {
   readonly #urgent = new Turns<T>();
   readonly #ordinary = new Turns<T>();
   #tickets = 0;
-  /** The cost of the urgent calls that have passed ordinary ones, less the share that those have got for it. */
+  /**
+   * The cost of the urgent calls that have overtaken waiting ordinary calls. Serving an ordinary call lowers it again.
+   * From 1 (a full window) on, ordinary calls go first.
+   */
   #passedCost = 0;
 
   /** `costOf` estimates the cost of one call of a lane, where 1 is a full window. */
@@ -106,7 +119,7 @@ export class AdmissionQueue<T extends QueuedCall> {
     this.size++;
   }
 
-  /** The call whose turn it is. It stays in the queue until it is served or removed. */
+  /** Returns the call to serve next. The call stays in the queue until `serve` or `remove` is called. */
   next(nowMs: number): T | undefined {
     const [urgent, ordinary] = [this.#urgent.lanes.first, this.#ordinary.lanes.first];
     const lane = this.#passedCost < 1 ? (urgent ?? ordinary) : (ordinary ?? urgent);
@@ -129,8 +142,9 @@ export class AdmissionQueue<T extends QueuedCall> {
   }
 
   /**
-   * A caller has left the queue before its timeout. The oldest calls are then the most likely to be served in vain. So for
-   * as long as that caller has waited, its lane serves the newest first, if it promises no order.
+   * Notes that a caller has cancelled a queued call before its timeout. The oldest calls of its lane are then the most
+   * likely to be cancelled too. So, if the lane promises no order, it serves its newest call first, for as long as the
+   * cancelled call had waited.
    */
   left(call: T, nowMs: number): void {
     if (call.lane.order === 'none') this.#laneOf(call).newestFirstUntilMs = 2 * nowMs - call.startMs;
@@ -153,7 +167,7 @@ export class AdmissionQueue<T extends QueuedCall> {
     while (lane.calls.at(-1)?.isQueued === false) lane.calls.pop();
   }
 
-  /** The calls that came after this one in its lane. */
+  /** Returns the calls that are queued after `call` in the same lane. */
   behind(call: T): T[] {
     const { calls, head } = this.#laneOf(call);
     return calls.slice(calls.indexOf(call, head) + 1).filter(({ isQueued }) => isQueued);

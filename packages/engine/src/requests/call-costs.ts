@@ -1,11 +1,12 @@
 /**
- * Estimates what the calls in flight cost, as a share of the proposal window. Each lane has its own estimate, since one
- * client's calls may take 200 ms each, and another's no time at all.
+ * Estimates what the calls in flight cost, as a share of the proposal window (proposal-window.ts). Each lane, which is
+ * the queue of one caller, has its own estimate, since one client's calls may take 200 ms each, and another client's no
+ * time at all.
  */
 
 import { INITIAL_WINDOW } from '@gaios/overload/internal';
 
-/** Beyond this many lanes, those without calls in flight are forgotten. */
+/** When this many lanes have estimates, the lanes without calls in flight are forgotten. */
 const LANES_MAX = 4096;
 
 /** A moving average of the cost of one call. */
@@ -14,7 +15,10 @@ class Average {
   weight = 0;
   value = 0;
 
-  /** `kept`: the share of the earlier samples that still counts. */
+  /**
+   * Adds a sample of `weight` calls with this total `cost`. `kept` is the share of the earlier samples that still
+   * counts.
+   */
   add(cost: number, weight: number, kept: number): void {
     this.cost = kept * this.cost + cost;
     this.weight = kept * this.weight + weight;
@@ -31,7 +35,7 @@ class Average {
   }
 }
 
-/** The cost of a lane's calls. Its `weight` is 0 until the first is measured. */
+/** The average cost of one lane's calls. Its `weight` is 0 until the first call is measured. */
 export class LaneCost extends Average {
   readonly id: string;
   inFlight = 0;
@@ -45,13 +49,19 @@ export class LaneCost extends Average {
 export class CallCosts {
   readonly #lanes = new Map<string, LaneCost>();
   #lanesMax = LANES_MAX;
-  /** The lane of the last call, which most often is that of the next. */
+  /** Caches the lane of the last call, since the next call usually has the same lane. */
   #latest: LaneCost | undefined;
-  /** The cost of all recent calls. It stands in for lanes that are not measured yet. */
+  /** The average cost of the recent calls of all lanes. It is the estimate for lanes that are not measured yet. */
   readonly #mean = new Average();
-  /** By how much cheap lanes exceed their estimates. If all operations become slow, the lanes need not find out one by one. */
+  /**
+   * The average amount by which calls of cheap lanes have exceeded their estimates. It is added to the estimate of
+   * every measured lane. So if all operations become slow, the lanes need not find that out one by one.
+   */
   readonly #error = new Average();
-  /** The calls in flight: how many there are, how many of them are of measured lanes, and the estimates of those lanes. */
+  /**
+   * The number of calls in flight. The next two fields count only the calls of measured lanes: their number, and the
+   * sum of their estimated costs.
+   */
   #inFlight = 0;
   #measuredInFlight = 0;
   #measuredLoad = 0;
@@ -73,7 +83,10 @@ export class CallCosts {
     return lane === undefined || lane.weight === 0 ? this.#mean.value : lane.value + this.#error.value;
   }
 
-  /** So many calls are in flight from now on. Returns the lane for the methods below. */
+  /**
+   * Counts `weight` more calls of this lane as in flight. Returns the lane's entry, which `left`, `measured` and
+   * `lower` take.
+   */
   entered(laneId: string, weight: number): LaneCost {
     let lane = this.#find(laneId);
     if (lane === undefined) {
@@ -89,7 +102,10 @@ export class CallCosts {
     this.#count(lane, -weight);
   }
 
-  /** So many calls (`weight`) have had this cost together. The averages span about one window. */
+  /**
+   * Updates the estimates with a measurement: `weight` calls of this lane have had this `cost` together. The moving
+   * averages span about one window of calls.
+   */
   measured(lane: LaneCost, cost: number, weight: number): void {
     const kept = Math.max(0, 1 - Math.max(cost, weight / Math.max(INITIAL_WINDOW, this.#inFlight)));
     const { inFlight } = lane;
@@ -101,7 +117,10 @@ export class CallCosts {
     this.#count(lane, inFlight);
   }
 
-  /** The executor had to wait for a call of this lane. If calls were held back meanwhile, the estimates were too high. */
+  /**
+   * Halves the estimates, because the executor was idle while it waited for a call of this lane. If other calls were
+   * held back meanwhile, the estimates were too high.
+   */
   lower(lane: LaneCost): void {
     if (this.#mean.weight === 0) return;
     this.#measuredLoad -= lane.inFlight * lane.value;
@@ -114,7 +133,8 @@ export class CallCosts {
     this.#inFlight = this.#measuredInFlight = this.#measuredLoad = 0;
     this.#mean.clear();
     this.#error.clear();
-    // A lone caller keeps its empty entry, which spares each of its calls an allocation.
+    // If there is only one lane, reset its entry instead of deleting it. That saves an allocation for each call of a
+    // single caller.
     if (this.#lanes.size <= 1) return this.#latest?.clear();
     this.#lanes.clear();
     this.#latest = undefined;

@@ -6,7 +6,9 @@ import { isOnThread, refusalOf } from '../api/machine-results.ts';
 import { reasonOf } from '../util/errors.ts';
 import { limited, type Limits } from '../util/with-timeout.ts';
 
-/** A reason may quote the value, and must fit into an answer. */
+/**
+ * A machine's reason for a refusal is cut to this length, because it may quote the value, and must fit into an answer.
+ */
 const REASON_LENGTH_MAX = 1_000;
 
 export interface ValueCheck extends Pick<Limits, 'timeoutMs' | 'signal'> {
@@ -15,7 +17,8 @@ export interface ValueCheck extends Pick<Limits, 'timeoutMs' | 'signal'> {
 }
 
 /**
- * Returns a promise only if the machine does, as one on a thread always does.
+ * Asks the machine whether it accepts the value, and throws or rejects if it does not. Returns a promise only if the
+ * machine's check is asynchronous, as it always is for a machine on a thread.
  * @throws GaiosError INVALID_ARGUMENT
  */
 export const checkValue = (
@@ -30,7 +33,8 @@ export const checkValue = (
     const detail = `state machine ${machine.smId} has refused the value: ${reason}`;
     throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { ...facts, reason } });
   };
-  // A check that may have ended its thread is not repeated, since it would end the thread of each replica.
+  // If the check itself may have crashed the machine's thread, fail with MACHINE_QUERY_FAILED, so that the call is not
+  // retried. A retry would crash the thread on each replica in turn.
   const threadFailed = (error: unknown): never => {
     if (error instanceof GaiosError && error.facts['culprit'] !== groupIdx) throw error;
     throw new GaiosError('MACHINE_QUERY_FAILED', reasonOf(error), { facts, cause: error });

@@ -1,12 +1,15 @@
-/** One call with `confirm`, which waits until a majority has the same results. */
+/** Tracks one call with the option `confirm`, which waits until a majority of the replicas has the same results. */
 
 import type { GaiosError } from '@gaios/sm-base';
 
 export class Confirmation {
   readonly agreed: Promise<void>;
-  /** The places in the log of its operations that this node has executed. */
+  /** The log positions of the call's operations that this node has executed so far. */
   readonly places: string[] = [];
-  /** The caller has not asked for it. So a result that cannot be compared counts as confirmed. */
+  /**
+   * True if Gaios added the confirmation although the caller did not ask for it. A result that cannot be compared then
+   * counts as confirmed.
+   */
   readonly isLenient: boolean;
   fail!: (error: GaiosError) => void;
   #left: number;
@@ -19,7 +22,7 @@ export class Confirmation {
       this.#resolve = resolve;
       this.fail = reject;
     });
-    // It may fail before the caller awaits it.
+    // Prevent an unhandled rejection, since `agreed` may fail before the caller awaits it.
     this.agreed.catch(() => {});
   }
 

@@ -1,6 +1,7 @@
 /**
- * Answers a refused proposal from the table of request ids. A repeat may meet a refusal that its first attempt did not, and
- * its caller must not conclude that nothing has run (docs/requests.md, "Request ids").
+ * When a proposal with a request id is refused, looks up whether an earlier attempt was executed, and if so answers
+ * with that result. A retry may be refused although the first attempt was not, and its caller must not conclude that
+ * nothing has run (docs/requests.md, "Request ids").
  */
 
 import { GaiosError, type Clock, type RequestId, type SMCtx } from '@gaios/sm-base';
@@ -24,7 +25,10 @@ interface Request {
   readonly options: ProposeOptions & { readonly timeoutMs: number };
 }
 
-/** Calls `propose`, which may also throw. A refusal stands only if this replica has not executed the request. */
+/**
+ * Calls `propose`. If that throws or rejects with a refusal, and this replica has already executed the request, answers
+ * from the first execution instead.
+ */
 export const withFirstResult = (
   group: Group,
   clock: Clock,
@@ -32,11 +36,12 @@ export const withFirstResult = (
   propose: () => Promise<ProposeResult>,
 ): Promise<ProposeResult> => {
   const left = timeLeft(clock, request.options);
-  // The caller may use the same objects for its next request.
+  // Copy the request id and the options, because the caller may reuse these objects for its next request.
   const kept = { ...request, requestId: { ...request.requestId }, options: { ...request.options } };
   const refused = async (refusal: unknown): Promise<ProposeResult> => {
     if (!(refusal instanceof GaiosError) || refusal.outcome !== 'not-executed') throw refusal;
-    // After the other refusals, a barrier would add to the load, or wait for a quorum that is gone.
+    // After NO_SPACE, catch up with a read barrier before the lookup. After other refusals, a barrier would add to the
+    // load, or wait for a quorum that is gone.
     if (refusal.code === 'NO_SPACE') await group.read(left()).catch(() => {});
     return firstResult(group, kept, refusal);
   };
@@ -47,7 +52,10 @@ export const withFirstResult = (
   }
 };
 
-/** @throws GaiosError `refusal`, REQUEST_EXPIRED, RESULT_LOST */
+/**
+ * Returns the remembered result of the request, or throws `refusal` if this replica has not executed it.
+ * @throws GaiosError `refusal`, REQUEST_EXPIRED, RESULT_LOST
+ */
 const firstResult = (
   group: Group,
   { requestId, smId, context, options }: Request,
@@ -58,7 +66,8 @@ const firstResult = (
   if (known === 'expired')
     throw new GaiosError('REQUEST_EXPIRED', undefined, { ...details, outcome: 'unknown' });
   if (known?.smId !== smId) throw refusal;
-  // A stalled replica may differ from the others, and a confirmation needs an entry in the log.
+  // Do not return a result that is lost or cannot be vouched for. The state of a stalled replica may differ from the
+  // others, and `confirm` needs a new entry in the log.
   if (known.result === undefined || group.stall !== undefined || options.confirm !== undefined) {
     const detail = `the request was executed before, but this node cannot give its result now: ${refusal.message}`;
     throw new GaiosError('RESULT_LOST', detail, { ...details, outcome: 'executed' });

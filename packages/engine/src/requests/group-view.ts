@@ -12,7 +12,7 @@ export interface GroupView {
   readonly leadership: { readonly isKnown: boolean };
   readonly master: { isMet(target: true | number): boolean };
   readonly whyNoLeader: WhyNoLeader;
-  /** The reason, if execution is stalled on this node. */
+  /** The error that explains why execution is stalled on this node, or undefined if it is not stalled. */
   readonly stall: GaiosError | undefined;
   /** `hasLeft`: this node was removed from the group. It will not receive the log from then on. */
   readonly membership: { readonly hasLeft: boolean };

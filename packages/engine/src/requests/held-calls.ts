@@ -1,7 +1,7 @@
 /**
- * The proposals that wait for a check before they may go to their group, and those that were made after them. A node's
- * proposals to one group are executed in the order of the calls, so none may overtake one that waits. They have the
- * same bounds of memory as the proposals that are under way.
+ * Holds proposals that must wait for an asynchronous check before they may go to their group, and also the proposals
+ * made after them. A node's proposals to one group are executed in the order of the calls, so no proposal may overtake
+ * a held proposal. Held proposals have the same memory limits as the proposals that are under way.
  */
 
 import { GaiosError, type Clock } from '@gaios/sm-base';
@@ -23,10 +23,10 @@ interface Load {
 
 interface Queue {
   count: number;
-  /** The number and the size of the values, except those of calls that wait for room. */
+  /** The number of held values; `bytes` is their size. Neither field counts calls with `waitForRoom`. */
   pending: number;
   bytes: number;
-  /** Resolves when all its calls have gone on, or have failed. */
+  /** Resolves when all calls that are now in the queue have been passed on, or have failed. */
   emptied: Promise<unknown>;
 }
 
@@ -49,7 +49,10 @@ export class HeldCalls {
     return this.#queues.size > 0 && this.#queues.has(group);
   }
 
-  /** @throws GaiosError OVERLOADED */
+  /**
+   * Checks that these values fit beside the calls that are already held for the group.
+   * @throws GaiosError OVERLOADED
+   */
   checkRoom(group: HoldingGroup, values: Load['values'], waitForRoom?: boolean): void {
     if (!this.has(group)) return;
     const { groupIdx, tuning } = group;
@@ -62,7 +65,10 @@ export class HeldCalls {
     throw new GaiosError('OVERLOADED', 'too many proposals wait to be checked', { facts: { groupIdx } });
   }
 
-  /** Calls `propose` after `checked`, which must keep to the limits of `options` itself, and after all earlier calls. */
+  /**
+   * Holds a call, and calls `propose` once `checked` has resolved and all earlier calls have been passed on. `checked`
+   * must itself obey the timeout and the signal in `options`.
+   */
   async add<T>(
     group: HoldingGroup,
     load: Load,

@@ -5,7 +5,7 @@ import { memberOf, votersOf, type ReplicaView } from '@gaios/core';
 import type { PeerLiveness } from '../peers/liveness.ts';
 
 export interface WhyNoLeader {
-  /** The code for a call whose time is over. With `TIMEOUT`, the group has a quorum. */
+  /** The error code for a call that has run out of time. It is `TIMEOUT` if the group has a quorum. */
   readonly code: 'NO_QUORUM' | 'TIMEOUT';
   readonly detail: string;
   readonly facts: LeaderlessFacts;
@@ -15,18 +15,27 @@ export interface LeaderlessFacts {
   readonly isFounded: boolean;
   /** Other voters that are not up. */
   readonly down: readonly number[];
-  /** Those of them that run, but refuse this node, and the reason of the first. Absent if there are none. */
+  /**
+   * The voters in `down` that run but refuse this node's connection, and the reason that the first of them gives.
+   * Absent if there are none.
+   */
   readonly refusal?: { readonly nodeIds: readonly number[]; readonly reason: string };
-  /** Other voters that are up but do not vote, since they run on another disk than the one bound to them. */
+  /**
+   * Other voters that are up but do not vote, because their disk is not the disk that the configuration records for
+   * them.
+   */
   readonly unbound: readonly number[];
   /** The voters that are up but have sent nothing about the group. It matters only while the group is not bootstrapped. */
   readonly silent: readonly number[];
 }
 
 export interface Beginning {
-  /** The group is one of those that the options create. */
+  /** Whether the node's options create this group, as opposed to a group that is created later. */
   readonly isInitial: boolean;
-  /** This node does not take part in bootstrapping it: its disk has replaced a lost one, or `bootstrap` is false. */
+  /**
+   * Whether this node takes no part in bootstrapping the group, because its disk has replaced a lost disk, or the
+   * option `bootstrap` is false.
+   */
   readonly skipsBootstrap: boolean;
 }
 
@@ -37,7 +46,7 @@ export interface Obstacles {
   readonly own: string | undefined;
 }
 
-/** Names what a person would check next. */
+/** Builds the error for a call that found no leader. The message names what a person should check next. */
 export const whyNoLeader = (
   facts: LeaderlessFacts,
   { isInitial, skipsBootstrap }: Beginning,
@@ -63,8 +72,8 @@ export const whyNoLeader = (
 };
 
 /**
- * Says more than "not bootstrapped yet": a reader of that would empty the folders, and lose the data that was set aside
- * there.
+ * The message for a node that may not bootstrap the group. It avoids the words "not bootstrapped yet", since an
+ * operator who read them might empty the data folders, and lose the data that was set aside there.
  */
 export const LEARNS_ONLY =
   'this node has no data of the group and may not bootstrap it, so it is waiting for a node that has the log';

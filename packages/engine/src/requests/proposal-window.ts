@@ -1,16 +1,19 @@
 /**
- * The in-flight window of one group: this node's proposals that are in the log, or on their way to it, and are not executed
- * yet. They must be executed even if their callers have left, so the window holds only a fraction of a second of work
- * (docs/internals/subsystems.md, "Overload").
+ * Limits how many of this node's proposals to one group are in flight: in the log or on their way to it, but not
+ * executed yet. Such proposals must be executed even if their callers have given up, so this *window* holds only a
+ * fraction of a second of work (docs/internals/subsystems.md, "Overload").
  *
- * Work is measured in *steps*. A step is one call of a machine, with one operation or a batch, and lasts from the end of the
- * step before it. The invariants:
+ * Work is measured in *steps*. A step is one call of a machine, with one operation or a batch, and is timed from the
+ * end of the previous step. The invariants:
  *
- * 1. Holding back must help. A proposal costs only its part of its own step. The round trip, the operations of other nodes,
- *    queries and the time in which the executor is idle cost nothing, since a smaller window would not shorten them.
- * 2. Holding back must not lower the rate. The window covers two round trips and three steps, however long a step takes. So
- *    the executor never runs dry, and batches that take the same time at any size keep growing.
- * 3. Whatever uses a limit also teaches it. Urgent calls and Gaios's own work are measured like all others.
+ * 1. Calls are held back only where that helps. A proposal costs only its share of its own step. The round trip, the
+ *    operations of other nodes, queries and the executor's idle time cost nothing, since a smaller window would not
+ *    shorten them.
+ * 2. Holding calls back must not lower the throughput. The window covers two round trips and three steps, however long
+ *    a step takes. So the executor never runs out of work, and batches that take the same time at any size keep
+ *    growing.
+ * 3. Every call that counts against a limit also feeds the estimates behind that limit. Urgent calls and Gaios's own
+ *    work are measured like all other calls.
  */
 
 import {
@@ -27,35 +30,52 @@ import { Queue } from '../util/queue.ts';
 import { CallCosts, type LaneCost } from './call-costs.ts';
 import type { QueuedCall, Lane } from './admission-queue.ts';
 
-/** One step is being executed, and the next is ready. The third leaves room for batches to grow. */
+/**
+ * The window always has room for this many steps (calls of a machine). One step is being executed, the next is ready,
+ * and the third leaves room for batches to grow.
+ */
 const STEPS_MIN = 3;
-/** Quick steps of one lane are timed together, at most this many, since reading the clock would add to their cost. */
+/**
+ * Up to this many consecutive quick steps of one lane are timed together, since reading the clock for each would add to
+ * their cost.
+ */
 const STRIDE_MAX = 16;
 const QUICK_MS = 1;
-/** A proposal with at most this many bytes ahead of it hardly queues on a link or a disk. */
+/**
+ * With at most this many bytes in flight ahead of it, a proposal is assumed not to wait in a queue of a link or a disk.
+ */
 const UNQUEUED_BYTES_MAX = 256 * 1024;
 
 export type WindowLimits = Pick<Tuning, 'overloadIntervalMs' | 'windowInstances' | 'batchCount'>;
 
 export type WindowCall = Waiter & Pick<QueuedCall, 'lane' | 'weight'>;
 
-/** Nobody knows the cost of a call in advance. So the number of proposals in flight may grow only so fast, as in TCP. */
+/**
+ * Limits how fast the number of proposals in flight may grow, like TCP's slow start, because the cost of a call is not
+ * known in advance.
+ */
 class SlowStart {
   entered = 0;
   executed = 0;
   limit = 0;
-  /** From this time on, the limit is forgotten. */
+  /** When `limit` expires. After that time, the initial limit applies again. */
   untilMs = -Infinity;
 }
 
-/** The proposals of one call, or of several calls in a row that differ in nothing else. */
+/**
+ * An entry of the window. It covers the proposals of one call, or of several consecutive calls that agree in all these
+ * fields.
+ */
 interface InFlight extends Waiter {
   readonly laneCost: LaneCost;
   lastSeq: number;
   /** The number of users' calls in each proposal. */
   readonly weight: number;
   readonly enteredMs: number;
-  /** Whether too little was ahead of the call to delay its being chosen. */
+  /**
+   * Whether so little was in flight ahead of the call that queueing did not delay its being chosen. Its time to be
+   * chosen is then a good sample of the round trip.
+   */
   readonly isUnqueued: boolean;
   readonly slowStart: SlowStart;
   /** The values of `slowStart.executed` and `#choosingMs` when the call entered. */
@@ -68,7 +88,7 @@ export class ProposalWindow {
   /** How many steps have ended since the last that was timed. */
   skippedSteps = 0;
   readonly #limits: WindowLimits;
-  /** For a proposal that is being executed: when it was chosen. */
+  /** Returns when the proposal that is being executed was chosen, given the time at which it entered the window. */
   readonly #chosenMs: (enteredMs: number) => number | undefined;
   readonly #costs = new CallCosts();
   readonly #calls = new Queue<InFlight>();
@@ -77,23 +97,37 @@ export class ProposalWindow {
   #givenUpSeq = 0;
   /** Whether a proposal was executed since the window was last empty. */
   #isFlowing = false;
-  /** How long a proposal took to be chosen, without queueing, and when that proposal had entered. */
+  /**
+   * How long a recent proposal took to be chosen, without queueing. `#sampledMs` is when the last sampled proposal
+   * entered the window.
+   */
   #choosingMs = 0;
   #sampledMs = -Infinity;
-  /** The lesser of two such times that did not overlap. A single long time may be due to an election. */
+  /**
+   * The estimated round trip: the lesser of two samples of `#choosingMs` that did not overlap in time. A single long
+   * sample may be due to an election.
+   */
   #roundTripMs = 0;
-  /** The last step, and how many operations it had. */
+  /**
+   * When the last step began. The next fields also describe that step, such as its end and its number of operations.
+   */
   #stepBeganMs = -Infinity;
   #stepEndedMs = -Infinity;
   #stepCount = 1;
   #isStepAsync = false;
   #isStepOwn = true;
   #stepLane: LaneCost | undefined;
-  /** The longest recent step of other nodes. Their windows hold three such steps, and this node's share must be as large. */
+  /**
+   * The longest recent step that executed proposals of other nodes. The windows of those nodes hold three such steps,
+   * and this node's window must be as large to get its share.
+   */
   readonly #othersStep = { ms: 0, endedMs: -Infinity };
-  /** Until when the estimates outlast an empty window. */
+  /** Until this time, `relax` keeps the cost estimates even if the window is empty. */
   #keepsCostsUntilMs = -Infinity;
-  /** Urgent calls are usually cheap, and say nothing about the first burst of ordinary calls. */
+  /**
+   * Urgent calls have a slow start of their own. They are usually cheap, so they say nothing about the cost of the
+   * first burst of ordinary calls.
+   */
   readonly #urgent = new SlowStart();
   readonly #ordinary = new SlowStart();
 
@@ -103,17 +137,23 @@ export class ProposalWindow {
     this.#chosenMs = chosenMs;
   }
 
-  /** A proposal that was given up counts until a later one is executed, since nobody knows whether it is in the log. */
+  /**
+   * The number of proposals in flight. A proposal that was given up counts until a later proposal is executed, since
+   * nobody knows whether it is in the log.
+   */
   get size(): number {
     return this.#lastSeq - this.#executedSeq;
   }
 
-  /** A proposal was given up. The replica sends none behind it until all before it are executed. */
+  /**
+   * Whether a proposal in the window was given up, which leaves a gap in this node's seqs. The replica sends no later
+   * proposal until all proposals before the gap are executed.
+   */
   get hasGap(): boolean {
     return this.size > 0 && this.#givenUpSeq > this.#executedSeq;
   }
 
-  /** How long the last proposal has taken, if the window has been in use ever since. Otherwise 0. */
+  /** How long the last executed proposal took, or 0 if the window has been empty since then. */
   get delayMs(): number {
     return this.#isFlowing ? this.shedder.delayMs : 0;
   }
@@ -123,20 +163,28 @@ export class ProposalWindow {
     return this.#costs.of(laneId);
   }
 
-  /** Whether there is room for `count` more proposals, which have this `weight` together, and `leftMs` until their timeout. */
+  /**
+   * Whether the window has room for `count` more proposals. `weight` is the number of user calls in them, and `leftMs`
+   * is the time until their timeout.
+   */
   takes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
-    // Under overload, a call behind a gap would probably time out there, and leave the next gap.
+    // Under overload, admit nothing behind a proposal that was given up (`hasGap`). The new call would probably time
+    // out there too, and leave the next gap.
     if (this.shedder.isOverloaded && this.hasGap) return false;
     if (this.size + count <= STEPS_MIN) return true;
     if (this.#costs.load + weight * this.costOf(lane.id) > 1) return false;
-    // Slow start is only a precaution, so a call that has no time for further rounds is exempt.
+    // Exempt a call from slow start if it has too little time left to wait for further round trips. Slow start is only
+    // a precaution.
     if (leftMs < 3 * this.#roundTripMs || (leftMs < 3 * this.delayMs && this.#costs.isMeasured(lane.id)))
       return true;
     const slowStart = this.#slowStartOf(lane);
     return slowStart.entered - slowStart.executed + count <= this.#limitOf(slowStart, nowMs);
   }
 
-  /** `bytesAhead`: the bytes of the other proposals under way. */
+  /**
+   * Adds the `count` proposals of a call to the window. `bytesAhead` is the size of the other proposals that are under
+   * way.
+   */
   add(call: WindowCall, firstSeq: number, count: number, bytesAhead: number, nowMs: number): void {
     if (this.size === 0) this.#executedSeq = this.#lastSeq = firstSeq - 1;
     if (firstSeq !== this.#lastSeq + 1)
@@ -182,9 +230,13 @@ export class ProposalWindow {
     this.#givenUpSeq = Math.max(this.#givenUpSeq, seq);
   }
 
-  /** Whether a synchronous step is not timed, and is taken to be as quick as the last. `turnMs`: when this turn began. */
+  /**
+   * Decides whether to skip timing a synchronous step, and to assume that it was as quick as the last timed step.
+   * `turnMs` is when this turn began.
+   */
   skipsStep(turnMs: number): boolean {
-    // The untimed steps of an earlier turn are no part of the next time that is measured.
+    // In a new turn, forget the untimed steps of the earlier turn. They do not fall into the next interval that is
+    // measured.
     if (turnMs > this.#stepEndedMs) this.skippedSteps = 0;
     const followsQuick = turnMs <= this.#stepEndedMs && this.#stepEndedMs - this.#stepBeganMs < QUICK_MS;
     if (!followsQuick || this.#calls.first?.laneCost !== this.#stepLane) return false;
@@ -193,7 +245,10 @@ export class ProposalWindow {
     return true;
   }
 
-  /** The executor has ended a step with so many operations, of any node. `executed` follows for those of this node. */
+  /**
+   * Records that the executor has finished a step of `count` operations, whichever node proposed them. `executed` is
+   * called next for each operation that this node proposed.
+   */
   stepEnded(count: number, nowMs: number, isAsync: boolean): void {
     if (!this.#isStepOwn) this.#noteOthersStep();
     this.#isStepOwn = false;
@@ -210,7 +265,7 @@ export class ProposalWindow {
     const call = this.#removeUpTo(seq);
     if (call === undefined) return;
     this.#isStepOwn = true;
-    // An untimed step tells nothing new, so the last proposal of the call stands for it.
+    // After an untimed step there is nothing new to measure, so measure only at the last proposal of the call.
     if (this.skippedSteps > 0 && seq < call.lastSeq) return;
     this.shedder.finished(call, call.enteredMs, nowMs);
     if (this.shedder.isOverloaded) this.#keepsCostsUntilMs = nowMs + KEPT_DELAYS * this.shedder.delayMs;
@@ -225,14 +280,18 @@ export class ProposalWindow {
   }
 
   /**
-   * No call waits for the window. If it is empty, too, the next calls may be of quite another kind. But soon after an overload,
-   * more of the same are probably waiting in their handles.
+   * Forgets the cost estimates if the window is empty, since the next calls may be of quite another kind. Call this
+   * when no call waits for the window. Soon after an overload the estimates are kept, because more calls of the same
+   * kind are probably waiting in the callers' handles.
    */
   relax(nowMs: number): void {
     if (this.size === 0 && nowMs >= this.#keepsCostsUntilMs) this.#costs.clear();
   }
 
-  /** The limit outlives the estimates, so it never exceeds what the estimates allow. */
+  /**
+   * Raises the slow-start limit after a call was executed. The limit is capped at what the present cost estimates
+   * allow, because it stays in force after they are forgotten.
+   */
   #grow(call: InFlight, nowMs: number): void {
     const { slowStart, executedBefore, laneCost, weight } = call;
     const limit = Math.min(GROWTH_MAX * (slowStart.executed - executedBefore), 1 / (weight * laneCost.value));
@@ -246,13 +305,16 @@ export class ProposalWindow {
     return isUrgent === true ? this.#urgent : this.#ordinary;
   }
 
-  /** On a long route, a second round trip costs more, and the window holds more anyway. So it begins larger. */
+  /**
+   * Returns how many proposals slow start allows in flight now. The initial limit is larger if the round trip is long,
+   * because waiting for a second round trip then costs more, and the window holds more anyway.
+   */
   #limitOf({ limit, untilMs }: SlowStart, nowMs: number): number {
     const initial = INITIAL_WINDOW * Math.max(1, (4 * this.#roundTripMs) / this.#limits.overloadIntervalMs);
     return nowMs < untilMs ? Math.max(initial, limit) : initial;
   }
 
-  /** Returns the call of the last proposal that it has removed. */
+  /** Removes the proposals up to `seq` from the window, and returns the entry of the last removed proposal. */
   #removeUpTo(seq: number): InFlight | undefined {
     let call: InFlight | undefined;
     while (this.#executedSeq < seq && this.size > 0) {
@@ -267,7 +329,10 @@ export class ProposalWindow {
     return call;
   }
 
-  /** Called for the first proposal of each turn. */
+  /**
+   * Takes a sample of the round trip. Of the proposals that entered the window in the same turn, only the first is
+   * sampled.
+   */
   #measureRoundTrip({ enteredMs, isUnqueued, choosingMs }: InFlight, nowMs: number): void {
     const tookMs = (this.#chosenMs(enteredMs) ?? nowMs) - enteredMs;
     this.#sampledMs = enteredMs;
@@ -275,7 +340,10 @@ export class ProposalWindow {
     this.#roundTripMs = Math.min(this.#choosingMs, choosingMs);
   }
 
-  /** A step counts if it has delayed a call that is still in flight. */
+  /**
+   * Updates `#othersStep` with the last step, which executed only proposals of other nodes. The step counts only as far
+   * as it has delayed a call of this node that is still in flight.
+   */
   #noteOthersStep(): void {
     const sinceMs = this.#calls.first?.enteredMs ?? Infinity;
     const ms = this.#stepEndedMs - Math.max(this.#stepBeganMs, sinceMs + this.#choosingMs);
@@ -285,8 +353,10 @@ export class ProposalWindow {
   }
 
   /**
-   * When the last step began, or undefined if it says nothing about the cost. After an idle time, a synchronous step begins when
-   * its proposals are chosen. An asynchronous batch may take as long at any size, so the window may first grow for a round.
+   * Returns when the last step began, or undefined if the step's duration says nothing about the call's cost. Normally
+   * a step begins at the end of the previous step. If the executor was idle in between, a synchronous step begins when
+   * its proposals were chosen. An asynchronous step after an idle time is not measured: such a batch may take equally
+   * long at any size, so the window may first grow for a round.
    */
   #beganMsFor({ enteredMs }: InFlight): number | undefined {
     if (this.#stepBeganMs - enteredMs >= this.#choosingMs) return this.#stepBeganMs;
@@ -301,7 +371,8 @@ export class ProposalWindow {
     if (beganMs === undefined) return this.#costs.lower(laneCost);
     const roundTripMs = this.#roundTripMs;
     const stepMs = this.#stepEndedMs - beganMs;
-    // A step may include the wait for a full link. That part does shrink with the window, so it needs no `STEPS_MIN`.
+    // Find how much of the step was spent waiting for a congested link. That wait does shrink with the window, so it is
+    // not multiplied by `STEPS_MIN`.
     const linkMs = stepMs > roundTripMs ? (this.#chosenMs(enteredMs) ?? 0) - beganMs - roundTripMs : 0;
     const othersMs = this.#othersStep.endedMs > enteredMs ? this.#othersStep.ms : 0;
     const stepsMs = STEPS_MIN * Math.max(0, othersMs, stepMs - Math.max(0, linkMs));

@@ -1,6 +1,9 @@
 /** The share of a group's recent proposals that this node has refused, for the event `overload`. */
 
-/** It is reported at most once in so many times `overloadIntervalMs`. */
+/**
+ * The length of one measuring period, as a multiple of `overloadIntervalMs`. The rate is reported at most once per
+ * period.
+ */
 const PERIOD_INTERVALS = 4;
 const STEP_PERCENT = 5;
 
@@ -20,7 +23,8 @@ export class RefusalRate {
   asked(nowMs: number): void {
     const periods = (nowMs - this.#startMs) / this.#periodMs;
     if (periods >= 1) {
-      // After a whole period without proposals, the counts are history.
+      // Compute the share of refusals in the last period. If a whole period without proposals has passed since, the
+      // counts are out of date, and the share is 0.
       const share = periods < 2 && this.#refused > 0 ? Math.min(1, this.#refused / this.#asked) : 0;
       const before = this.percent;
       this.percent = STEP_PERCENT * Math.ceil((100 * share) / STEP_PERCENT);

@@ -1,7 +1,7 @@
 /**
- * Tells where a slow proposal or read has waited (docs/operating.md, "Slow proposals"). A proposal notes when it left the
- * queue and when it was chosen. Disk and event loop serve all proposals at once and are always at work under load, so
- * only their long operations are held against them.
+ * Logs where a slow proposal or read has waited (docs/operating.md, "Slow proposals"). Each proposal records when it
+ * left the queue and when it was chosen. The disk and the event loop serve all proposals at once, and are always busy
+ * under load. So a wait is blamed on them only during an unusually long write or turn.
  */
 
 import { printable } from '@gaios/sm-base';
@@ -13,7 +13,10 @@ type Facts = { readonly groupIdx: number; readonly key?: string | undefined } & 
   Record<string, unknown>
 >;
 
-/** Readings of the monotonic clock, in ascending order. A step that was not reached has the time of the end. */
+/**
+ * The times of a call's stages, by the monotonic clock, in ascending order. A stage that the call did not reach has the
+ * same time as `endMs`.
+ */
 export interface Timeline {
   readonly startMs: number;
   readonly sentMs: number;
@@ -33,9 +36,12 @@ interface Span extends Interval {
 /** A write or a turn is long if it takes this share of `slowProposalMs`. */
 const LONG_SHARE = 1 / 20;
 const SPANS_MAX = 64;
-/** In this time, a key gets one log line of each kind, and so do all calls without a key, ms. When one call is slow, thousands are. */
+/**
+ * The period for rate-limiting the log. In each period, a key gets at most one line of each kind, and all calls without
+ * a key count as one key. The limit is needed because when one call is slow, thousands are.
+ */
 const LOG_EVERY_MS = 10_000;
-/** The most keys that get a line in that time. */
+/** The most keys that get a log line of one kind within `LOG_EVERY_MS`. */
 const KEYS_MAX = 10;
 
 const SLOW_PROPOSAL = 'a proposal was slow';
@@ -48,9 +54,12 @@ export class SlowProposals {
   readonly #writingSinceMs: () => number | undefined;
   /** The latest long writes and turns. */
   readonly #spans: Span[] = [];
-  /** For each group, the last time for which a backup has held its execution. */
+  /** For each group, the last interval during which a backup paused the group's execution. */
   readonly #holds = new Map<number, Interval>();
-  /** By kind of line: the keys that have had one lately, and how many lines were left out since the last one. */
+  /**
+   * The state of the rate limit for each kind of log line: when its period began, which keys were logged in that
+   * period, and how many lines were left out since the last line.
+   */
   readonly #periods = new Map<
     string,
     { readonly fromMs: number; readonly keys: Set<string | undefined>; unlogged: number }
@@ -66,20 +75,26 @@ export class SlowProposals {
     return waitedMs >= this.#node.options.tuning.slowProposalMs;
   }
 
-  /** A write has ended. After the disk's answer, it has waited for the event loop. */
+  /**
+   * Records a finished write. The time until the disk answered counts as `disk`. The rest was a wait for the event
+   * loop, and counts as `execution`.
+   */
   wrote(fromMs: number, toMs: number): void {
     const answeredMs = this.#answeredMs(fromMs, toMs);
     this.#note('disk', fromMs, answeredMs);
     this.#note('execution', answeredMs, toMs);
   }
 
-  /** A turn has ended. A write that it began may have blocked the thread, which is the disk's doing. */
+  /**
+   * Records a finished turn as `execution`. If the turn began a write, only the time before that write counts, since a
+   * write that blocks the thread is the disk's fault.
+   */
   turned(fromMs: number, toMs: number): void {
     const writingMs = this.#writingSinceMs() ?? -Infinity;
     this.#note('execution', fromMs, writingMs >= fromMs ? writingMs : toMs);
   }
 
-  /** A backup begins to hold the execution of a group. Call the result when it lets go. */
+  /** Records that a backup begins to pause the execution of a group. Call the returned function when the pause ends. */
   heldForBackup(groupIdx: number): () => void {
     const { clock } = this.#node;
     const hold = { fromMs: clock.monotonicMs(), toMs: Infinity };
@@ -87,21 +102,21 @@ export class SlowProposals {
     return () => void (hold.toMs = clock.monotonicMs());
   }
 
-  /** The fact `end` is `ok`, or the error code. */
+  /** Counts and logs a slow proposal. `facts.end` is `ok`, or the error code with which the call ended. */
   report(timeline: Timeline, facts: Facts): void {
     const waits = this.#waits(timeline, facts.groupIdx);
     this.#node.telemetry.count('gaios_slow_proposals_total', 1, { stage: longestOf(waits) });
     this.#log(SLOW_PROPOSAL, timeline, waits, facts);
   }
 
-  /** A value that was refused at `startMs` has waited until now for its slot to move. */
+  /** Counts and logs a proposal that was refused at `startMs`, and has waited until now for its slot to move. */
   reportMove(startMs: number, facts: Facts): void {
     const endMs = this.#node.clock.monotonicMs();
     this.#node.telemetry.count('gaios_slow_proposals_total', 1, { stage: 'move' });
     this.#log(SLOW_PROPOSAL, { startMs, endMs }, { move: endMs - startMs }, facts);
   }
 
-  /** `chosenMs` is when the read had its index. */
+  /** Logs a slow read. `chosenMs` is when the read got its read index. */
   reportRead({ startMs, chosenMs, endMs }: Omit<Timeline, 'sentMs'>, facts: Facts): void {
     const backup = this.#heldMs(facts.groupIdx, chosenMs, endMs);
     const waits = { quorum: chosenMs - startMs, execution: endMs - chosenMs - backup, backup };
@@ -115,7 +130,8 @@ export class SlowProposals {
     { key, ...facts }: Facts,
   ): void {
     const stage = longestOf(waits);
-    // A move or a backup is rare, so the lines of a busy node must not hide it.
+    // Waits for a move or a backup have rate limits of their own. They are rare, and the other lines of a busy node
+    // must not hide them.
     const kind = stage === 'move' || stage === 'backup' ? `${message} ${stage}` : message;
     let period = this.#periods.get(kind);
     const unlogged = period?.unlogged ?? 0;
@@ -142,7 +158,8 @@ export class SlowProposals {
 
   #note(stage: Span['stage'], fromMs: number, toMs: number): void {
     if (!this.#isLong(toMs - fromMs)) return;
-    // A slow disk writes without a break. As one span, that does not push the others out.
+    // Merge the span with the previous span of its stage if they touch. A slow disk writes without a break, and its
+    // many spans would otherwise push all others out of the list.
     const at = this.#spans.findLastIndex((span) => span.stage === stage);
     const last = this.#spans[at];
     if (last !== undefined && fromMs <= last.toMs + 1) this.#spans[at] = { stage, fromMs: last.fromMs, toMs };
@@ -157,7 +174,10 @@ export class SlowProposals {
     return this.isSlow(durationMs / LONG_SHARE);
   }
 
-  /** A write seems long while the event loop is blocked, so a long turn counts before a long write. */
+  /**
+   * Splits a call's duration among the stages. Where a long turn and a long write overlap, the time is blamed on the
+   * turn, since a write only seems long while the event loop is blocked.
+   */
   #waits({ startMs, sentMs, chosenMs, endMs }: Timeline, groupIdx: number): Record<Stage, number> {
     const spans = this.#spans.filter((span) => span.toMs > startMs);
     const writingMs = this.#writingSinceMs() ?? endMs;
@@ -168,7 +188,8 @@ export class SlowProposals {
     const turns = spans.filter(({ stage }) => stage === 'execution');
     const blockedMs = covered(turns, startMs, chosenMs);
     const queueMs = sentMs - startMs - covered(spans, startMs, sentMs);
-    // While a backup holds the group, the log fills up, and later calls wait in the queue.
+    // Blame time in the queue on a backup if the backup paused the group meanwhile. The log fills up during such a
+    // pause, so later calls wait in the queue.
     const heldInQueueMs = Math.min(queueMs, this.#heldMs(groupIdx, startMs, sentMs));
     const heldMs = this.#heldMs(groupIdx, chosenMs, endMs);
     return {
@@ -181,7 +202,10 @@ export class SlowProposals {
   }
 }
 
-/** How much of a stretch of time lies in at least one span. The spans are in the order of their beginnings. */
+/**
+ * Returns how much of the time from `fromMs` to `toMs` lies in at least one span. The spans must be sorted by their
+ * start.
+ */
 const covered = (spans: readonly Interval[], fromMs: number, toMs: number): number => {
   let sumMs = 0;
   let reachedMs = fromMs;
@@ -196,21 +220,22 @@ const covered = (spans: readonly Interval[], fromMs: number, toMs: number): numb
 
 const MARKS_MAX = 1024;
 
-/** When the instances of one group became ready to execute, as long as they are not executed. */
+/** Remembers when the instances of one group became ready to execute, until they are executed. */
 export class ChosenTimes {
   readonly #marks: { upTo: number; readonly atMs: number }[] = [];
 
   chosen(upTo: number, atMs: number, executedUpTo: number): void {
     const marks = this.#marks;
     while (marks.length > 0 && marks[0]!.upTo <= executedUpTo) marks.shift();
-    // With such a backlog, execution is where proposals wait.
+    // If the list is full, extend the last mark instead of adding a mark. With such a backlog, proposals wait mostly
+    // for execution, so the exact time does not matter.
     if (marks.length >= MARKS_MAX) marks.at(-1)!.upTo = upTo;
     else marks.push({ upTo, atMs });
   }
 
   /**
-   * For a proposal that was sent at `sentMs`, and is being executed or has failed: when the first instance that may hold
-   * it became ready. Undefined: none has.
+   * Estimates when a proposal became ready to execute. The proposal was sent at `sentMs`, and is being executed or has
+   * failed. Returns the time of the first instance that may contain it, or undefined if no such instance is ready.
    */
   since(sentMs: number, executedUpTo: number): number | undefined {
     const marks = this.#marks;

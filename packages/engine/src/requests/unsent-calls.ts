@@ -1,7 +1,8 @@
 /**
- * The calls of one group that have room in the log, and are not passed to the replica yet. They wait here for the end of the
- * turn if further calls may join their run, and for the aligner while it collects. Then they go to the replica in their
- * order, unless the pacer holds them back for a narrow link.
+ * Holds the calls of one group that were admitted to the log, but are not passed to the replica yet. A call waits here
+ * until the end of the turn if further calls may join its run (pending-proposal.ts), and while the aligner collects
+ * calls (proposal-aligner.ts). Then the calls go to the replica in order, unless the pacer holds them back because of a
+ * slow link (links/pacer.ts).
  */
 
 import { appended, NONE } from '@gaios/core';
@@ -20,12 +21,15 @@ export interface UnsentParts {
 const isPaced = ({ isRemote, isUrgent }: Lane): boolean => isRemote !== true && isUrgent !== true;
 
 export class UnsentCalls {
-  /** The last call, if further plain calls may join it. */
+  /** The open run: the last call that was added, as long as further plain calls may join it. */
   run: PendingProposal | undefined;
   readonly #parts: UnsentParts;
   readonly #log: PacedLog<PendingProposal>;
   readonly #pacer: Pacer<PendingProposal>;
-  /** The calls that have not come to the pacer, from the index `#next` on. Some of them may have ended. */
+  /**
+   * The calls that were not passed to the pacer or the replica yet, from the index `#next` on. Some of them may have
+   * ended.
+   */
   #calls: readonly PendingProposal[] = NONE;
   #next = 0;
   #count = 0;
@@ -66,7 +70,8 @@ export class UnsentCalls {
     this.#calls = appended(this.#calls, call);
     this.#tally(call, 1);
     this.run = beginsRun ? call : undefined;
-    // With a delay, the group gathers its own batches, and shares no messages.
+    // Wait for the aligner only if `batchDelayMs` is 0. With a batch delay, the group gathers its own batches, and
+    // shares no messages with other groups.
     if (aligner.isCollecting && !call.isFenced && limits.batchDelayMs === 0) {
       if (!this.#isAligning) aligner.wait(this.#passOn);
       this.#isAligning = true;
@@ -77,14 +82,14 @@ export class UnsentCalls {
     if (call.isFenced) this.#pacer.flush();
   }
 
-  /** A call of `bytes` has joined the run. */
+  /** Updates the totals after a call of this size has joined the open run. */
   grew(bytes: number): void {
     this.#count++;
     this.#weight++;
     this.#bytes += bytes;
   }
 
-  /** Lets no further call join the run. */
+  /** Closes the open run to further calls, and passes the calls on unless they wait for the aligner. */
   endRun(): void {
     if (this.run === undefined) return;
     this.run = undefined;
@@ -97,14 +102,17 @@ export class UnsentCalls {
     if (this.#calls.length > 0 && !this.#isAligning) this.#passOn();
   }
 
-  /** The call is about to end. */
+  /** Removes a call that is about to end from the totals, or from the pacer. */
   remove(call: PendingProposal): void {
     if (call === this.run) this.run = undefined;
     if (this.#calls.includes(call, this.#next)) this.#tally(call, -1);
     else this.#pacer.remove(call);
   }
 
-  /** The replica may fail at a call, and end or admit others. So this reads the list anew for each call. */
+  /**
+   * Passes all waiting calls to the pacer or the replica, in order. The loop reads the list anew for each call, because
+   * the replica may fail at a call, which can end or admit other calls.
+   */
   readonly #passOn = (): void => {
     this.#isAligning = false;
     this.run = undefined;
