@@ -1,5 +1,5 @@
 /**
- * Rewrites docs/reference/ from the tables and the doc comments of the packages. With `--check` it
+ * Rewrites the reference pages from the tables and the doc comments of the packages. With `--check` it
  * writes nothing, and fails if a page is out of date. Either way, it fails if an error code is not explained, or an
  * export has no place on a page. Needs a build.
  */
@@ -23,21 +23,21 @@ const complain = (problem) => {
 
 const declarations = new Declarations();
 
-/** The pages that are not generated. Any other file in the folder is deleted. */
+/** The pages that are not generated. Any other file in docs/reference/ is deleted. */
 const WRITTEN = ['slots', 'limits', 'admin', 'commands', 'self-managing'];
 
-/** The name of each file, and its text. */
+/** The path of each page in docs/, and its text. */
 const pages = [
   ...apiPages(declarations, complain),
-  ['errors', errorsPage(complain)],
-  ['options', optionsPage(declarations)],
-  ['tuning', tuningPage(optionRows)],
-  ['metrics', metricsPage(metricRows)],
-  ['events', eventsPage(declarations)],
-  ...WRITTEN.map((name) => [name, readFileSync(join(root, `docs/reference/${name}.md`), 'utf8')]),
+  ['reference/errors', errorsPage(complain)],
+  ['reference/options', optionsPage(declarations)],
+  ['reference/tuning', tuningPage(optionRows)],
+  ['reference/metrics', metricsPage(metricRows)],
+  ['reference/events', eventsPage(declarations)],
+  ...WRITTEN.map((name) => [`reference/${name}`, readFileSync(join(root, `docs/reference/${name}.md`), 'utf8')]),
 ];
 
-const wanted = new Map(pages.map(([name, text]) => [`docs/reference/${name}.md`, text]));
+const wanted = new Map(pages.map(([name, text]) => [`docs/${name}.md`, text]));
 
 const folder = join(root, 'docs/reference');
 const present = existsSync(folder) ? readdirSync(folder).map((name) => `docs/reference/${name}`) : [];

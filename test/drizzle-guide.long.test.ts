@@ -1,4 +1,4 @@
-/** The files of docs/drizzle.md run, with the migrations that drizzle-kit itself writes. */
+/** The files of docs/typed/drizzle.md run, with the migrations that drizzle-kit itself writes. */
 
 import { execFileSync } from 'node:child_process';
 import {
@@ -48,7 +48,7 @@ const MEMBERS = `
 export { Tags } from './tags.ts';`;
 
 test('the guide runs, and a generated rebuild keeps the rows of child tables', async () => {
-  const [config, schema, notes, ...members] = codeBlocks('docs/drizzle.md', 'ts');
+  const [config, schema, notes, ...members] = codeBlocks('docs/typed/drizzle.md', 'ts');
   const tags = members.pop();
   const machines = join(folder, 'machines.ts');
   mkdirSync(join(folder, 'node_modules'));

@@ -1,4 +1,4 @@
-/** The section "More nodes" of docs/keys.md: a typed machine spreads its groups from three nodes over six, under load. */
+/** The section "More nodes" of docs/typed/keys.md: a typed machine spreads its groups from three nodes over six, under load. */
 
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';

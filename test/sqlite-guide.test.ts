@@ -1,4 +1,4 @@
-/** The class of docs/sqlite.md runs, and takes the page's migrations and members in a second release. */
+/** The class of docs/typed/sqlite.md runs, and takes the page's migrations and members in a second release. */
 
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), 'gaios-sqlite-guide-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test('the snippets of the guide do what it says', async () => {
-  const [notes, ...members] = codeBlocks('docs/sqlite.md', 'ts');
+  const [notes, ...members] = codeBlocks('docs/typed/sqlite.md', 'ts');
   const machines = join(folder, 'notes.ts');
   symlinkSync(join(root, 'packages/node/node_modules'), join(folder, 'node_modules'));
   writeFileSync(machines, notes);
@@ -25,7 +25,7 @@ test('the snippets of the guide do what it says', async () => {
   expect(await call('add', { author: 'ann', text: 'buy milk' })).toBe(1);
   await expect(call('add', { author: 'bob', text: 'x' })).rejects.toMatchObject({ code: 'COMMAND_FAILED' });
 
-  const steps = codeBlocks('docs/sqlite.md', 'sql').map((sql) => JSON.stringify(sql));
+  const steps = codeBlocks('docs/typed/sqlite.md', 'sql').map((sql) => JSON.stringify(sql));
   writeFileSync(
     machines,
     notes.replace('\n  ];\n', () => `${steps.join()}];\n${members.join('')}`),

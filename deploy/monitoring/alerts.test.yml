@@ -864,7 +864,7 @@ tests:
               summary: 'The handler pay of machine 1 keeps failing in bad.'
               description: >-
                 Each failure is undone, and its caller gets COMMAND_FAILED. The log of each node has the
-                stack. Fix the bug, and deploy again; see "Finding the cause" in docs/failures.md.
+                stack. Fix the bug, and deploy again; see "Finding the cause" in docs/typed/failures.md.
 
   - name: GaiosDeadLetters
     interval: 1m
@@ -885,7 +885,7 @@ tests:
               summary: 'Machine 1 of bad has dead letters.'
               description: >-
                 Timers or continuations have failed, and their work is not done. Deploy the fix, and then
-                retry or drop them; see "Dead letters" in docs/failures.md. They count towards the limit
+                retry or drop them; see "Dead letters" in docs/typed/failures.md. They count towards the limit
                 of the outbox.
 
   - name: GaiosMessagesStopped
@@ -907,7 +907,7 @@ tests:
               summary: 'Machine 1 of bad has stopped sending messages.'
               description: >-
                 After a repair or a restore, sender and receiver disagree about what was executed. No message
-                passes between them until you decide; see "After a repair or restore" in docs/messages.md.
+                passes between them until you decide; see "After a repair or restore" in docs/typed/messages.md.
 
   - name: GaiosMessagesWait
     interval: 1m

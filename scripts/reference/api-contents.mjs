@@ -1,6 +1,7 @@
 /**
  * What the pages of the API show, in which order. A section lists `names` that the entry `from` exports, and `nodeMembers`.
  * A name can be a pattern, or an object that chooses `members`. The texts come from the doc comments.
+ * A page's `file` is its path in docs/. It must be one folder deep, because the links from comments begin with `../`.
  */
 
 const words = (text) => text.trim().split(/\s+/);
@@ -9,7 +10,7 @@ const NOTE = 'Long types are left out of the signatures. Your editor shows them.
 
 export const API_PAGES = [
   {
-    file: 'engine',
+    file: 'reference/engine',
     title: 'The engine',
     introduction: `[The \`StateMachine\` class](../state-machines.md) is the guide to these classes, and [Requests](../requests.md) to the calls of
 \`Node\` that follow them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). ${NOTE}`,
@@ -72,9 +73,9 @@ export const API_PAGES = [
     ],
   },
   {
-    file: 'machines',
+    file: 'typed/machines-reference',
     title: 'Writing a typed machine',
-    introduction: `[Machines](../machines.md) is the guide to these classes. ${NOTE}`,
+    introduction: `[Machines](machines.md) is the guide to these classes. ${NOTE}`,
     sections: [
       {
         heading: 'The class',
@@ -114,7 +115,7 @@ export const API_PAGES = [
     ],
   },
   {
-    file: 'calling',
+    file: 'reference/calling',
     title: 'Handles and clients',
     introduction: `You get a handle from a [node](node.md) or from a [client](#client). \`Handle\`, watching, rejections and React are for typed
 machines. A \`StateMachine\` has a [\`StateMachineHandle\`](engine.md#statemachinehandle), with the same options and errors.
@@ -150,7 +151,7 @@ ${NOTE}`,
     ],
   },
   {
-    file: 'node',
+    file: 'reference/node',
     title: 'Running a node',
     introduction: `This page is for both layers. A node's [options](options.md) and [events](events.md) have pages of their own, and so do
 [proposals, reads and masters](engine.md). ${NOTE}`,
@@ -200,10 +201,10 @@ ${NOTE}`,
     ],
   },
   {
-    file: 'recipes',
+    file: 'typed/recipes-reference',
     title: 'Recipes',
-    introduction: `[Locks, elections, queues and maps](../recipes.md) is the guide to these classes. A node also needs their machines, which
-\`gaios/recipes\` exports. The guide also says [how late writes and wrong clocks affect \`expiresAt\`](../recipes.md#dates-and-clocks).
+    introduction: `[Locks, elections, queues and maps](recipes.md) is the guide to these classes. A node also needs their machines, which
+\`gaios/recipes\` exports. The guide also says [how late writes and wrong clocks affect \`expiresAt\`](recipes.md#dates-and-clocks).
 ${NOTE}`,
     sections: [
       {
@@ -226,9 +227,9 @@ ${NOTE}`,
     ],
   },
   {
-    file: 'testing',
+    file: 'reference/testing',
     title: 'The testkit',
-    introduction: `There is a guide to these tools [for a \`StateMachine\`](../testing-state-machines.md), and one [for typed machines](../testing.md).
+    introduction: `There is a guide to these tools [for a \`StateMachine\`](../testing-state-machines.md), and one [for typed machines](../typed/testing.md).
 \`simulate\` and \`TestCluster\` are for both layers. ${NOTE}`,
     sections: [
       {

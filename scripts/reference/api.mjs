@@ -2,6 +2,7 @@
  * The pages of the API, from the declarations and their doc comments. api-contents.mjs says what goes where. TypeDoc would
  * write a section for each parameter, and could not sort the methods of `Node` by subject without tags in the source.
  */
+import { posix } from 'node:path';
 import ts from 'typescript6';
 import { API_PAGES, LEFT_OUT } from './api-contents.mjs';
 import { anchorOf, code, linked, page } from './markdown.mjs';
@@ -35,7 +36,7 @@ const isForUsers = ({ name, declarations = [] }) =>
     (each) => has(each, ts.ModifierFlags.Private) || (name === 'kind' && ts.isLiteralTypeNode(each.type)),
   );
 
-/** Returns the name of each file, and its text. */
+/** Returns the path of each page in docs/, and its text. */
 export const apiPages = (declarations, complain) => {
   const api = new Api(declarations, complain);
   return API_PAGES.map((each) => [each.file, api.page(each)]);
@@ -316,7 +317,8 @@ class Api {
   }
 
   #link(symbol, file) {
-    const target = this.#files.get(symbol) === file ? '' : `${this.#files.get(symbol)}.md`;
+    const home = this.#files.get(symbol);
+    const target = home === file ? '' : `${posix.relative(posix.dirname(file), home)}.md`;
     return `[${symbol.name}](${target}#${anchorOf(symbol.name)})`;
   }
 

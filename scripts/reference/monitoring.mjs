@@ -48,7 +48,7 @@ export const eventsPage = (declarations) => {
   return page(
     'Events of a node',
     `\`node.on(event, listener)\` calls the listener with one object. These events are about the node itself. Typed machines also have
-[events of their own](../events.md).`,
+[events of their own](../typed/events.md).`,
     table(
       ['event', 'fields', 'meaning'],
       declarations

@@ -29,7 +29,7 @@ const vueOfThisFolder = {
 
 /** A search shows the guides first, and the past and the internals last. The browser gets this function as text. */
 const boostDocument = (id) =>
-  /CHANGELOG|internals|versions/.test(id) ? 0.3 : id.includes('/reference/') ? 0.6 : 1;
+  /CHANGELOG|internals|versions/.test(id) ? 0.3 : id.includes('reference') ? 0.6 : 1;
 
 export default defineConfig({
   title: 'Gaios',
@@ -45,7 +45,7 @@ export default defineConfig({
   markdown: { anchor: { slugify }, attrs: { disable: true }, config: asInRepository },
   themeConfig: {
     nav: [
-      { text: 'Get started', link: '/docs/getting-started' },
+      { text: 'Get started', link: '/docs/engine' },
       { text: 'Contents', link: '/docs/README' },
       { text: 'Recover', link: '/docs/recovery' },
       { text: 'Reference', link: '/docs/README#reference' },

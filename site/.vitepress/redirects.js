@@ -1,30 +1,36 @@
-/** Nodes of earlier versions print the names of pages that have since become parts of other pages. */
+/** Nodes of earlier versions print the names of pages that have since moved, or become parts of other pages. */
 import { writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
+const TYPED = `changing-machines data determinism drizzle effects events failures getting-started keys live-views
+  machines messages recipes sqlite testing timers without-releases`.split(/\s+/);
+
 /** From a former page of docs/ to its place now. */
 export const REDIRECTS = {
+  ...Object.fromEntries(TYPED.map((page) => [page, `typed/${page}`])),
   callers: 'clients#callers',
   checkpoints: 'capacity#checkpoints',
   console: 'operating#the-console',
   embedding: 'server#a-node-in-your-own-program',
-  'getting-rows-back': 'data#getting-rows-back',
+  'getting-rows-back': 'typed/data#getting-rows-back',
   http: 'clients#http',
-  'import-export': 'data#import',
+  'import-export': 'typed/data#import',
   installing: 'server#installing',
-  'looking-at-data': 'data#looking-at-data',
+  'looking-at-data': 'typed/data#looking-at-data',
   monitoring: 'operating#metrics',
   overload: 'capacity#overload',
   'point-in-time': 'backups#going-back-to-a-point-in-time',
-  postgres: 'data#from-postgres',
+  postgres: 'typed/data#from-postgres',
   reference: 'README#reference',
-  'reference/hangs': 'failures#other-code-that-hangs',
+  'reference/hangs': 'typed/failures#other-code-that-hangs',
   'reference/imports': 'README#imports',
   'reference/json': 'clients#values-in-json',
+  'reference/machines': 'typed/machines-reference',
+  'reference/recipes': 'typed/recipes-reference',
   scaling: 'membership#more-nodes-than-replicas',
-  terminal: 'data#calling-from-a-terminal',
+  terminal: 'typed/data#calling-from-a-terminal',
   'web-application': '../examples/web/README',
-  'web-backend': 'getting-started#installation',
+  'web-backend': 'typed/getting-started#installation',
   zones: 'membership#zones-and-regions',
 };
 

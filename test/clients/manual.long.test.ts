@@ -1,4 +1,4 @@
-/** docs/recipes.md and docs/clients.md as a user follows them, in a folder that has the package `gaios`. Needs a build. */
+/** docs/typed/recipes.md and docs/clients.md as a user follows them, in a folder that has the package `gaios`. Needs a build. */
 
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -43,7 +43,7 @@ test(
   async () => {
     const dev = project.start(`node node_modules/gaios/dist/bin.js dev --port ${await freeDevPort()}`);
     const [address] = /ws:\/\/\S+/.exec(await dev.prints(/ws:\/\/\S+\n/))!;
-    project.write('main.mjs', codeBlocks('docs/recipes.md', 'js').join('\n'));
+    project.write('main.mjs', codeBlocks('docs/typed/recipes.md', 'js').join('\n'));
     expect(await project.run(`node main.mjs ${address}`)).toBe(
       'true bigint\nundefined\n10.0.0.7:8080\nundefined\nann 1\nbob true\n10 set 20\nann true\n1\n2 1\n',
     );

@@ -36,8 +36,9 @@ needs('git', 'history')(
 needs('git', 'history')(
   'each export since the last release is in the reference; wiring belongs in an internal entry',
   async () => {
-    const pages = join(thisCheckout, 'docs/reference');
-    const reference = readdirSync(pages)
+    const pages = join(thisCheckout, 'docs');
+    const reference = readdirSync(pages, { recursive: true, encoding: 'utf8' })
+      .filter((page) => /reference.*\.md$/.test(page))
       .map((page) => readFileSync(join(pages, page), 'utf8'))
       .join('');
     const added = addedExports(await releasedReports(), present);

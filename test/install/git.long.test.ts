@@ -52,7 +52,7 @@ if (isFull)
     async () => {
       await clone();
       const parent = new Project(scratch, { ...env, npm_config_cache: join(scratch, 'cache') });
-      await parent.run(command('docs/getting-started.md', 'npx --yes git+'));
+      await parent.run(command('docs/typed/getting-started.md', 'npx --yes git+'));
       expect(await new Project(join(scratch, 'wallet'), env).run('npm test')).toMatch(
         /pass [1-9]\d*\n.*fail 0\n/,
       );

@@ -1,11 +1,11 @@
-/** Follows docs/getting-started.md in the installed project of `gaios init`, with the commands and edits of the page. */
+/** Follows docs/typed/getting-started.md in the installed project of `gaios init`, with the commands and edits of the page. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { codeBlocks, freePorts, Project, type Running } from './project.ts';
 
-const GUIDE = 'docs/getting-started.md';
+const GUIDE = 'docs/typed/getting-started.md';
 const SOURCES = ['src/machines.ts', 'test/machines.test.ts'];
 
 const linesOf = (diff: string, sign: string): string =>

@@ -155,7 +155,7 @@ test('a stack trace names the line of the source', async () => {
 needs('git')(
   'unchanged machines build to the release that the package of 0.12.0 gave, unless it has the adapter for Drizzle',
   async () => {
-    const [, schema, notes] = codeBlocks('docs/drizzle.md', 'ts');
+    const [, schema, notes] = codeBlocks('docs/typed/drizzle.md', 'ts');
     const hashesIn = async (each: Project): Promise<string[]> => {
       each.write('seats.mjs', codeBlocks('README.md', 'js')[1]);
       each.write('schema.ts', schema);

@@ -1,4 +1,4 @@
-/** Follows docs/data.md, "From Postgres", with a real PostgreSQL. In place of an installation, the project links to this workspace. */
+/** Follows docs/typed/data.md, "From Postgres", with a real PostgreSQL. In place of an installation, the project links to this workspace. */
 
 import { execFileSync } from 'node:child_process';
 import {
@@ -80,7 +80,7 @@ needs('postgres', 'openssl')(
   'a dump becomes one node, and then three',
   async () => {
     const movePorts = await freePorts();
-    const copy = codeBlocks('docs/data.md', 'sh').find((block) => block.includes('pg_restore'))!;
+    const copy = codeBlocks('docs/typed/data.md', 'sh').find((block) => block.includes('pg_restore'))!;
     const { init, generate, script, single, load, restart, learners, add, call } = Object.fromEntries(
       Object.entries(STEPS).map(([name, step]) => [
         name,

@@ -166,7 +166,7 @@ needs('curl')(
 test(
   'deleted rows come back as the manual says, while the shop serves',
   async () => {
-    const page = 'docs/data.md';
+    const page = 'docs/typed/data.md';
     const blockWith = (language, words) => codeBlocks(page, language).find((block) => block.includes(words));
     const [dump, exporting, importing, correcting] = [
       'log dump',

@@ -1,5 +1,5 @@
 /**
- * Rolling deployments of classes under load, as docs/changing-machines.md describes them. The one that succeeds restarts
+ * Rolling deployments of classes under load, as docs/typed/changing-machines.md describes them. The one that succeeds restarts
  * processes of `gaios serve`, and needs a build. Those that are refused run on virtual time.
  */
 

@@ -104,7 +104,7 @@ test('each alert says what to do, and has a test', () => {
 
 test('the sections that the alerts point to exist', () => {
   const pointers = rules.flatMap(({ annotations: { description = '' } }) => [
-    ...description.matchAll(/(?:"([^"]+)" in )?(docs\/[\w-]+\.md)/g),
+    ...description.matchAll(/(?:"([^"]+)" in )?(docs\/[\w/-]+\.md)/g),
   ]);
   expect(pointers.length).toBeGreaterThan(0);
   for (const [, heading = '', page] of pointers)

@@ -422,7 +422,7 @@ groups:
           summary: 'The handler {{ $labels.name }} of machine {{ $labels.sm_id }} keeps failing in {{ $labels.job }}.'
           description: >-
             Each failure is undone, and its caller gets COMMAND_FAILED. The log of each node has the stack.
-            Fix the bug, and deploy again; see "Finding the cause" in docs/failures.md.
+            Fix the bug, and deploy again; see "Finding the cause" in docs/typed/failures.md.
 
       - alert: GaiosDeadLetters
         expr: max by (job, namespace, sm_id) (gaios_machine_dead_letters) > 0
@@ -432,7 +432,7 @@ groups:
           summary: 'Machine {{ $labels.sm_id }} of {{ $labels.job }} has dead letters.'
           description: >-
             Timers or continuations have failed, and their work is not done. Deploy the fix, and then retry or
-            drop them; see "Dead letters" in docs/failures.md. They count towards the limit of the
+            drop them; see "Dead letters" in docs/typed/failures.md. They count towards the limit of the
             outbox.
 
       - alert: GaiosMessagesStopped
@@ -443,7 +443,7 @@ groups:
           summary: 'Machine {{ $labels.sm_id }} of {{ $labels.job }} has stopped sending messages.'
           description: >-
             After a repair or a restore, sender and receiver disagree about what was executed. No message
-            passes between them until you decide; see "After a repair or restore" in docs/messages.md.
+            passes between them until you decide; see "After a repair or restore" in docs/typed/messages.md.
 
       - alert: GaiosMessagesWait
         expr: >-

@@ -124,7 +124,7 @@ stopWaitSeconds: 30
 livenessSeconds: 0
 
 # No limit for the processor: a throttled node misses heartbeats.
-# The memory fits one group of the recipes at their default limits (docs/recipes.md). A small state needs only 512Mi.
+# The memory fits one group of the recipes at their default limits (docs/typed/recipes.md). A small state needs only 512Mi.
 resources:
   requests:
     cpu: 500m

@@ -1,4 +1,4 @@
-/** `gaios/react`: live views as a hook (docs/live-views.md). It needs React 18 or later. */
+/** `gaios/react`: live views as a hook (docs/typed/live-views.md). It needs React 18 or later. */
 
 import { useMemo, useSyncExternalStore } from 'react';
 import { CallError, LIVE } from '@gaios/machine/caller';

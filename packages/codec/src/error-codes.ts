@@ -5,7 +5,7 @@ export const errorCodes = {
   /**
    * A value contains something that Gaios cannot store, such as a function or an instance of a class.
    *
-   * What to do: Replace the part that `facts.path` names with plain data (docs/machines.md, "Values").
+   * What to do: Replace the part that `facts.path` names with plain data (docs/typed/machines.md, "Values").
    */
   NOT_ENCODABLE: 'the value cannot be encoded',
   /**

@@ -12,7 +12,7 @@ export const errorCodes = {
    * The command changed nothing, because it would add to an outbox that is full.
    *
    * What to do: Find out why the outbox does not drain: a performer is missing or fails, or dead letters have piled up.
-   * Then call again (docs/effects.md, "The backlog").
+   * Then call again (docs/typed/effects.md, "The backlog").
    */
   BACKLOG_FULL: 'the outbox of the machine is full: its effects are not being performed',
   /**
@@ -40,13 +40,13 @@ export const errorCodes = {
    * The stored data needs an older version of the class, which this node does not have.
    *
    * What to do: Restore the old class, and name it as `static previous` in the version after it
-   * (docs/without-releases.md). If the machine runs under a release, give the node the option `machines`.
+   * (docs/typed/without-releases.md). If the machine runs under a release, give the node the option `machines`.
    */
   MACHINE_VERSION_MISSING: 'the data needs a version of the machine that this node does not have',
   /**
    * The fields of `state`, the migrations or `static groups` were changed without a new version of the class.
    *
-   * What to do: Restart the node with the previous code. Make the change in a new version (docs/without-releases.md).
+   * What to do: Restart the node with the previous code. Make the change in a new version (docs/typed/without-releases.md).
    * The number of groups can never change.
    */
   MACHINE_FIELDS_CHANGED: 'the class of the machine was changed without a new version',
@@ -59,7 +59,7 @@ export const errorCodes = {
   /**
    * The handler threw, or produced a value that cannot be stored. Gaios undid all its changes.
    *
-   * What to do: Read the error with `gaios machine failures`, fix the bug, and deploy (docs/failures.md).
+   * What to do: Read the error with `gaios machine failures`, fix the bug, and deploy (docs/typed/failures.md).
    */
   COMMAND_FAILED: 'the handler of the command failed',
   /**

@@ -1,4 +1,4 @@
-/** `StrictMachine`, the class that users extend for a state that fits into memory (docs/machines.md). */
+/** `StrictMachine`, the class that users extend for a state that fits into memory (docs/typed/machines.md). */
 
 import { Machine } from './machine.ts';
 import { UpgradableState } from './memory/upgradable-state.ts';
@@ -43,7 +43,7 @@ import { StrictRules } from './strict/strict-rules.ts';
  * ```
  *
  * Export the class from a module, and give that module to the node as `machines`. You can then change the class by editing
- * it and restarting the nodes (docs/changing-machines.md).
+ * it and restarting the nodes (docs/typed/changing-machines.md).
  *
  * Gaios reads these static members of your class. Only `smId` is required.
  *
@@ -71,7 +71,7 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
    * only `(at)`. The handler runs on every replica, so it must be synchronous, and must depend only on the state, its
    * argument and `at`. To refuse a call, return or throw `reject(code)`. Any other error fails the call with
    * COMMAND_FAILED. In a class with `static groups`, `{ key }` after the handler derives the key of a call. Views and feeds
-   * take that option, too (docs/keys.md).
+   * take that option, too (docs/typed/keys.md).
    */
   declare protected readonly command: DefineCallable<
     StrictContext & CallerContext<CallerOf<Types>>,
@@ -88,7 +88,7 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
   >;
   /**
    * Defines a feed, which gives each watcher only some of the events. The rule is a filter function, or `{ by, key }`,
-   * or `{ by, prefix }` (docs/events.md, "Feeds"). Callers get events only through feeds, and so do all clients of a
+   * or `{ by, prefix }` (docs/typed/events.md, "Feeds"). Callers get events only through feeds, and so do all clients of a
    * class with feeds, unless the class has `static unfilteredWatch = true`.
    */
   protected readonly feed = defineFeed as unknown as DefineFeed<
@@ -103,7 +103,7 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
   /**
    * Defines a kind of message, which calls the internal command `name` of the class that `receiver` returns. Each
    * message is executed exactly once, in whichever group the receiver is. The continuation then gets
-   * `(outcome, payload, at)`, also exactly once (docs/messages.md).
+   * `(outcome, payload, at)`, also exactly once (docs/typed/messages.md).
    */
   protected readonly message = this[REPLICA]().definition.message as DefineMessage;
 
@@ -117,7 +117,7 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
 
   /**
    * Defines a kind of timer. When a timer fires, the handler gets `(payload, at)`, and may do all that a command does.
-   * If the handler fails, the timer becomes a dead letter (docs/timers.md).
+   * If the handler fails, the timer becomes a dead letter (docs/typed/timers.md).
    */
   protected override timer<Payload = undefined>(
     handler: TimerHandler<Payload, StrictContext>,
@@ -128,7 +128,7 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
   /**
    * Defines a kind of effect: work outside the machine, such as sending mail. The function that you pass to
    * `node.perform` does the work. The continuation then gets `(outcome, payload, at)`, exactly once. If the continuation
-   * fails, it becomes a dead letter (docs/effects.md).
+   * fails, it becomes a dead letter (docs/typed/effects.md).
    */
   protected override effect<Payload = undefined, Result = unknown>(
     continuation?: Continuation<EffectOutcome<Result>, Payload>,

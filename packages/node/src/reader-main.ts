@@ -1,4 +1,4 @@
-/** The program of a reader: a process that runs views and operators' SQL beside its node (docs/sqlite.md). */
+/** The program of a reader: a process that runs views and operators' SQL beside its node (docs/typed/sqlite.md). */
 
 import { systemClock } from '@gaios/engine/internal';
 import { answerSqlJob, answerViewJob, serveJobs, type SqlJob, type ViewJob } from '@gaios/services/internal';

@@ -5,7 +5,7 @@ export const errorCodes = {
   /**
    * The machine behind a recipe has reached its limit of locks, jobs, keys or bytes.
    *
-   * What to do: Delete what you no longer need, or raise the limit that the message names with `setLimits` (docs/recipes.md).
+   * What to do: Delete what you no longer need, or raise the limit that the message names with `setLimits` (docs/typed/recipes.md).
    */
   MACHINE_FULL: 'the machine is full',
   /**

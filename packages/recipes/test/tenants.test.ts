@@ -134,7 +134,7 @@ test('workers and waiters go on when the new rules begin', async () => {
 });
 
 test("the manual's `authorize` allows a tenant all of its own, and nothing else", async () => {
-  const manual = readFileSync('docs/recipes.md', 'utf8');
+  const manual = readFileSync('docs/typed/recipes.md', 'utf8');
   const [code] = /^const common = .*?(?=^```)/ms.exec(manual);
   // oxlint-disable-next-line typescript/no-implied-eval -- the manual's code is what is tested
   const load = new Function(

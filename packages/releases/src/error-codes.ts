@@ -5,7 +5,7 @@ export const errorCodes = {
   /**
    * The module of your machines cannot become a release, for example because it reads `process.env`.
    *
-   * What to do: Correct the file and line that the message names (docs/changing-machines.md).
+   * What to do: Correct the file and line that the message names (docs/typed/changing-machines.md).
    */
   INVALID_RELEASE: 'the module cannot become a release',
   /**

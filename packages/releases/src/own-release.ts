@@ -82,7 +82,7 @@ const lossesOf = (release: Release): string[] =>
     return why === undefined ? [] : [`${printable(findingsOf(release).placeOf(Class.name))}: ${why}`];
   });
 
-/** A module that needs the global object of its process gets that object, with a warning (docs/changing-machines.md). */
+/** A module that needs the global object of its process gets that object, with a warning (docs/typed/changing-machines.md). */
 const withSharedGlobal = (bytes: Uint8Array, failure: string): Uint8Array => {
   const { map = '{}', ...parts } = unpackRelease(bytes);
   const warning = `the release needs global variables of the process, so it shares them, and other code can change what its old commands do. Import what it needs. Without those variables: ${failure}`;

@@ -14,7 +14,7 @@ export const errorCodes = {
    * The map has refused an `expiresAt`. The group's agreed time is ahead of the clocks, so the key would expire much too early.
    *
    * What to do: Use `ttlMs` until the clocks have caught up, or stop the group's voters for as long as `facts.leadMs`
-   * (docs/recipes.md, "Dates and clocks").
+   * (docs/typed/recipes.md, "Dates and clocks").
    */
   CLOCK_AHEAD: 'the agreed time of the group is ahead of the clocks',
   /**
@@ -26,14 +26,14 @@ export const errorCodes = {
   /**
    * The watcher is too far behind. The machine no longer keeps the event after its cursor.
    *
-   * What to do: Read the state with a view that also returns `at.cursor`, and watch from that cursor (docs/events.md).
+   * What to do: Read the state with a view that also returns `at.cursor`, and watch from that cursor (docs/typed/events.md).
    */
   COMPACTED: 'the events after this cursor are no longer kept',
   /**
    * The member derives its key, and that key belongs to another group than the one that the call has reached.
    *
    * What to do: Call the member without a key or group. If you already do, check that its key function and its schema give the
-   * same key each time. The error can also occur for a moment while a release changes the key function (docs/keys.md).
+   * same key each time. The error can also occur for a moment while a release changes the key function (docs/typed/keys.md).
    */
   WRONG_GROUP: 'the key of the call belongs to another group',
 

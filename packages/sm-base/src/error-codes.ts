@@ -97,7 +97,7 @@ export const errorCodes = {
    * outside its state.
    *
    * What to do: Correct the code or the SQL that the message names
-   * (docs/determinism.md, "Mistakes that a transaction cannot undo").
+   * (docs/typed/determinism.md, "Mistakes that a transaction cannot undo").
    */
   NOT_DETERMINISTIC: 'the state machine is not deterministic',
 

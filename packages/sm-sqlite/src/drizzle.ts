@@ -1,5 +1,5 @@
 /**
- * `gaios/drizzle`: Drizzle ORM on the database of a machine (docs/drizzle.md).
+ * `gaios/drizzle`: Drizzle ORM on the database of a machine (docs/typed/drizzle.md).
  *
  * The build copies this source file and the folder `drizzle` into each release that imports it, and logs keep releases for
  * good. So they may use only Drizzle, the public methods of `StrictDatabase`, and `NOTE_QUERY`. A class outside a release

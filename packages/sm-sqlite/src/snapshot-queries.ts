@@ -1,4 +1,4 @@
-/** Runs an operator's SQL in a reader, on a snapshot of its own (docs/data.md). */
+/** Runs an operator's SQL in a reader, on a snapshot of its own (docs/typed/data.md). */
 
 import type { Database, Statement } from 'better-sqlite3';
 import type { SqlQuery, SqlResult, SqlValue } from '@gaios/machine/internal';

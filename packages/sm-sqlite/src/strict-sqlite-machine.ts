@@ -1,4 +1,4 @@
-/** `StrictSqliteMachine`, the class that users extend for a state that is a database (docs/machines.md). */
+/** `StrictSqliteMachine`, the class that users extend for a state that is a database (docs/typed/machines.md). */
 
 import { defineFeed, defineInternal, REPLICA, STRICT, StrictRules } from '@gaios/machine';
 import type { Definition, Rules, StrictLimits, StrictMachine } from '@gaios/machine';
@@ -29,7 +29,7 @@ import { UpgradableTables } from './tables/upgradable-tables.ts';
  * }
  * ```
  *
- * To change the schema, add a step at the end of `migrations`, and deploy (docs/changing-machines.md). The step runs at the
+ * To change the schema, add a step at the end of `migrations`, and deploy (docs/typed/changing-machines.md). The step runs at the
  * same entry of the log on every replica.
  */
 export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTypes> extends SqliteMachine<

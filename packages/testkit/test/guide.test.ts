@@ -6,10 +6,10 @@ import { expect, test } from '@jest/globals';
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
 test.each([
-  ['testing.md', './seats.ts'],
-  ['testing.md', './unit-example.test.ts'],
-  ['testing.md', './machine-example.long.test.ts'],
-  ['testing.md', './cluster-example.test.ts'],
+  ['typed/testing.md', './seats.ts'],
+  ['typed/testing.md', './unit-example.test.ts'],
+  ['typed/testing.md', './machine-example.long.test.ts'],
+  ['typed/testing.md', './cluster-example.test.ts'],
   ['testing-state-machines.md', './example.test.ts'],
 ])('docs/%s shows %s', (page, name) => {
   const example = read(name).replaceAll("'@gaios/testkit", "'gaios/testkit");

@@ -1,4 +1,4 @@
-/** `gaios call`: calls a command or view through the client port (docs/data.md). */
+/** `gaios call`: calls a command or view through the client port (docs/typed/data.md). */
 
 import { printable } from '@gaios/sm-base';
 import { jsonLine, withExamples, type Register } from '../command.ts';

@@ -1,4 +1,4 @@
-/** `gaios export`: writes the data of a machine as a plain SQLite or JSON file (docs/data.md). */
+/** `gaios export`: writes the data of a machine as a plain SQLite or JSON file (docs/typed/data.md). */
 
 import { Option } from 'commander';
 import { longTimeoutOption } from '../admin/long-call.ts';

@@ -1,4 +1,4 @@
-/** `gaios import`: feeds a file to a command that takes an array (docs/data.md). */
+/** `gaios import`: feeds a file to a command that takes an array (docs/typed/data.md). */
 
 import { InvalidArgumentError, Option } from 'commander';
 import { withCallOptions } from '../calls/options.ts';

@@ -1,4 +1,4 @@
-/** `gaios sql`: a read-only query in a reader of a running node (docs/data.md). */
+/** `gaios sql`: a read-only query in a reader of a running node (docs/typed/data.md). */
 
 import { Option, type Command } from 'commander';
 import type { SqlResult, SqlValue } from '@gaios/machine/internal';

@@ -1,4 +1,4 @@
-/** `gaios watch`: prints the events of a machine, or the results of a view, whichever nodes fail (docs/data.md). */
+/** `gaios watch`: prints the events of a machine, or the results of a view, whichever nodes fail (docs/typed/data.md). */
 
 import { EVENTS_WAIT_MS, isRejection, LIVE } from '@gaios/machine/caller';
 import type { LiveViewOf, WatchedEvent } from '@gaios/machine/caller';

@@ -48,7 +48,7 @@ const SQL =
   /^(PRAGMA \w+ ?=|BEGIN( TRANSACTION)?;\s|START TRANSACTION;|SET (NAMES \w+;|\w+ ?=)|\\(un)?restrict |(CREATE|DROP) (TABLE|DATABASE|SCHEMA) [^,]*[(;]|INSERT INTO [^,]*\()/;
 const IS_DUMP =
   'the file is a SQL dump, which only its own database can read. Load a dump of SQLite with `sqlite3 new.db < dump.sql`, ' +
-  'and import from new.db with --table. For other databases, write each table as CSV (docs/data.md, "From Postgres")';
+  'and import from new.db with --table. For other databases, write each table as CSV (docs/typed/data.md, "From Postgres")';
 
 interface CsvRecord {
   readonly record: string[];

@@ -42,7 +42,7 @@ out all other copies of the cluster. Name the folder of every node that has one,
 
 const MESSAGES_TEXT = `The groups may go on from different times. If your machines send messages between groups, a receiver may then lack
 messages that its sender considers delivered, or the other way round. Such messages stop at their next delivery, and
-\`gaios status --check\` fails. Read "After a repair or restore" in docs/messages.md.
+\`gaios status --check\` fails. Read "After a repair or restore" in docs/typed/messages.md.
 `;
 
 const RESTORED_HINT = `If any of these folders is a snapshot or a copy that may not be the latest, do not start its node. Plan again with

@@ -313,7 +313,7 @@ const adviceOf = ({ difference, isStrict, isOutOfPlace }: Checked): string => {
   if (difference?.kind === 'result' && 'thrown' in difference.outcomes[0] && !isOutOfPlace)
     return 'A node has executed that command, so the group is not stalled there. Check that the first module is the code that the nodes run.\n';
   return isStrict
-    ? 'Leave the deployed class as it is, and make the change in a new version (docs/without-releases.md, "Deploying a version").\n'
+    ? 'Leave the deployed class as it is, and make the change in a new version (docs/typed/without-releases.md, "Deploying a version").\n'
     : '';
 };
 

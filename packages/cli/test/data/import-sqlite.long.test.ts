@@ -1,4 +1,4 @@
-/** `gaios import` from SQLite files, and the example of docs/data.md. */
+/** `gaios import` from SQLite files, and the example of docs/typed/data.md. */
 
 import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { temporaryFolder } from '@gaios/test-harness/repair-folders';
 import { gaios } from '@gaios/test-harness/command';
 
-const page = readFileSync(new URL('../../../../docs/data.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/typed/data.md', import.meta.url), 'utf8');
 const section = page.slice(page.indexOf('### From SQLite'), page.indexOf('### From Postgres'));
 
 const TABLES = `CREATE TABLE teams (id INTEGER PRIMARY KEY, name TEXT NOT NULL, lead_id INTEGER REFERENCES people);

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/data.md. */
+/** Runs the examples of docs/typed/data.md. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 
-const page = readFileSync(new URL('../../../../docs/data.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/typed/data.md', import.meta.url), 'utf8');
 const [, REFUND] = /```ts\n(.*?)```/s.exec(page);
 const [SQL, SHOW, CORRECT] = Array.from(page.matchAll(/^gaios (\w.* (?:Bank|Wallet) .*)$/gm), ([, line]) =>
   Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word),

@@ -1,4 +1,4 @@
-/** Puts a class that is not in a release in force, at its `upgrade` entry (docs/without-releases.md). */
+/** Puts a class that is not in a release in force, at its `upgrade` entry (docs/typed/without-releases.md). */
 
 import { GaiosError } from '@gaios/sm-base';
 import { throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';

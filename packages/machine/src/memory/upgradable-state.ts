@@ -1,4 +1,4 @@
-/** Adds to a state in memory what a class outside a release needs: `static previous` and `static migrate` (docs/without-releases.md). */
+/** Adds to a state in memory what a class outside a release needs: `static previous` and `static migrate` (docs/typed/without-releases.md). */
 
 import { decodeState } from '@gaios/codec';
 import { copyOfLegacyState } from './replay/migration.ts';

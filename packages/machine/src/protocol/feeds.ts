@@ -1,4 +1,4 @@
-/** The types of feeds, by which a watcher gets only some of a machine's events (docs/events.md, "Feeds"). */
+/** The types of feeds, by which a watcher gets only some of a machine's events (docs/typed/events.md, "Feeds"). */
 
 import type { KeyMark, KeyOption, Schema } from './members.ts';
 

@@ -104,7 +104,7 @@ export type Continuation<Outcome, Payload> = (
 export interface KeyOption<Parameters extends readonly unknown[], Key> {
   /**
    * Derives the key of a call from its argument and `at.caller`, in a class with `static groups`. Handles then need no key,
-   * and other groups refuse the call with WRONG_GROUP (docs/keys.md).
+   * and other groups refuse the call with WRONG_GROUP (docs/typed/keys.md).
    */
   readonly key?: (...parameters: Parameters) => Key;
 }

@@ -1,4 +1,4 @@
-/** Which events a machine keeps (docs/events.md). */
+/** Which events a machine keeps (docs/typed/events.md). */
 
 import type { Header, Store } from './store.ts';
 

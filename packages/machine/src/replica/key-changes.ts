@@ -1,5 +1,5 @@
 /**
- * Finds a member whose calls a new version would lead to other groups (docs/keys.md, "Changing a key function"). It compares the
+ * Finds a member whose calls a new version would lead to other groups (docs/typed/keys.md, "Changing a key function"). It compares the
  * texts of the key functions, and their keys for sample calls. Those show a change in a schema, or in code that a function calls.
  * The verdict only makes a version wait for an operator, and never decides what an entry does.
  */

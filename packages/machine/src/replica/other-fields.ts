@@ -1,5 +1,5 @@
 /**
- * Keeps handlers from changing the fields of a machine beside `state`, which no checkpoint saves (docs/machines.md, "State").
+ * Keeps handlers from changing the fields of a machine beside `state`, which no checkpoint saves (docs/typed/machines.md, "State").
  * A change is found and undone after the handler. Freezing the fields would also freeze the program's own objects, and a
  * proxy could not be put into the state.
  */

@@ -1,4 +1,4 @@
-/** The rules of the outbox of effects (docs/effects.md). */
+/** The rules of the outbox of effects (docs/typed/effects.md). */
 
 import type { EffectRef } from '../protocol/entry-kinds.ts';
 import { nonceOf } from '../protocol/entry.ts';

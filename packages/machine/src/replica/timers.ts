@@ -1,4 +1,4 @@
-/** The rules of timers (docs/timers.md). */
+/** The rules of timers (docs/typed/timers.md). */
 
 import type { Header, Store, StoredTimer } from './store.ts';
 

@@ -1,4 +1,4 @@
-/** The versions of a machine that this process has, and which of them is in force (docs/changing-machines.md). */
+/** The versions of a machine that this process has, and which of them is in force (docs/typed/changing-machines.md). */
 
 import { GaiosError } from '@gaios/sm-base';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';

@@ -1,5 +1,5 @@
 /**
- * Refuses a class whose handlers keep data in a `#private` or static field, which no checkpoint saves (docs/machines.md, "State").
+ * Refuses a class whose handlers keep data in a `#private` or static field, which no checkpoint saves (docs/typed/machines.md, "State").
  * No code outside a class can watch its private fields, so this reads the source. It decides only whether code is accepted, and
  * never what an entry does, so it may change in any release.
  *

@@ -1,6 +1,6 @@
 /**
  * Work that no caller waits for, and that could not be done: its handler has failed, or an upgrade has removed its name.
- * It stays until an operator retries or drops it (docs/failures.md).
+ * It stays until an operator retries or drops it (docs/typed/failures.md).
  */
 
 import { decodeState } from '@gaios/codec';

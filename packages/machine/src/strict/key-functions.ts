@@ -1,4 +1,4 @@
-/** Runs the functions by which members derive their keys (docs/keys.md). They run where a call enters, and never for an entry. */
+/** Runs the functions by which members derive their keys (docs/typed/keys.md). They run where a call enters, and never for an entry. */
 
 import { decodeValue } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';

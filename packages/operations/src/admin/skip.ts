@@ -1,4 +1,4 @@
-/** `/machine/skip` and its neighbours: handlers that replicas have given up (docs/failures.md). */
+/** `/machine/skip` and its neighbours: handlers that replicas have given up (docs/typed/failures.md). */
 
 import type { GivenUpHandler, SkipChoices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';

@@ -1,4 +1,4 @@
-/** A lock that is held: it knows by its own clock how long it can be sure (docs/recipes.md). */
+/** A lock that is held: it knows by its own clock how long it can be sure (docs/typed/recipes.md). */
 
 import { GaiosError } from '@gaios/machine/caller';
 

@@ -89,7 +89,7 @@ export const canAttach = (
 export abstract class LeasingMachine<
   Types extends { event: unknown } = { event: unknown },
 > extends StrictMachine<Types> {
-  /** A `watch` without a feed shows the events of all tenants, so it is for operators (docs/recipes.md, "Several tenants"). */
+  /** A `watch` without a feed shows the events of all tenants, so it is for operators (docs/typed/recipes.md, "Several tenants"). */
   static readonly unfilteredWatch: boolean | 'withoutCaller' = 'withoutCaller';
   abstract override state: { leases: Map<string, Lease>; limits: { leasesMax: number } };
 

@@ -51,7 +51,7 @@ export interface ClientsOptions {
   readonly authorize?: ((call: ClientCall) => boolean | Promise<boolean>) | undefined;
   /**
    * Set this once your `authorize` decides on the map's calls `incrementCount`, `setWithExpiry`, `setKeyExpiry` and
-   * `getKeyExpiry` (docs/recipes.md). Until then, a node with `authorize` refuses them with FORBIDDEN, since they would
+   * `getKeyExpiry` (docs/typed/recipes.md). Until then, a node with `authorize` refuses them with FORBIDDEN, since they would
    * bypass its rules for `get`, `set` and `delete`. Default: false.
    */
   readonly countersAndExpiry?: boolean | undefined;

@@ -1,4 +1,4 @@
-/** What `status()` shows of releases (docs/changing-machines.md). */
+/** What `status()` shows of releases (docs/typed/changing-machines.md). */
 
 export interface ReleasesStatus {
   /** The release that this process was started with. */

@@ -1,5 +1,5 @@
 /**
- * Takes a class that is not in a release from one version to the next (docs/without-releases.md). It writes into the log only what
+ * Takes a class that is not in a release from one version to the next (docs/typed/without-releases.md). It writes into the log only what
  * every voter's running process can execute: the first version of a new machine, the next version, and commands that were
  * added. An old class of 0.2.0, and revision 1 of the rules, are left without anybody's approval.
  */

@@ -1,6 +1,6 @@
 /**
  * Brings the performers of one group to rest before balancing hands the group over, so that the next master repeats none
- * of them (docs/effects.md, "When the master changes"). Balancing is never urgent, so it holds effects back as little as it can.
+ * of them (docs/typed/effects.md, "When the master changes"). Balancing is never urgent, so it holds effects back as little as it can.
  *
  * The drain expects an attempt to take as long as the longest successful attempt of its effect that it has seen. A new attempt
  * may begin if it is expected to end before a running one. So a steady stream comes to an end, and yet a quick effect does not

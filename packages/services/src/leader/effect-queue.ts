@@ -1,4 +1,4 @@
-/** The entries of one effect that wait for an attempt, and which of them goes next (docs/effects.md, "Slow receivers"). */
+/** The entries of one effect that wait for an attempt, and which of them goes next (docs/typed/effects.md, "Slow receivers"). */
 
 export interface Waiting {
   readonly position: number;

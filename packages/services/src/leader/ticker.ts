@@ -1,4 +1,4 @@
-/** At the leader: proposes a tick when a timer of the machine is due, one at a time (docs/timers.md). */
+/** At the leader: proposes a tick when a timer of the machine is due, one at a time (docs/typed/timers.md). */
 
 import type { Due } from '@gaios/engine/internal';
 import type { LocalMachine } from '../machines/local-machine.ts';

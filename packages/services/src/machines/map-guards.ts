@@ -1,6 +1,6 @@
 /**
  * The map's calls for counters and expiry read and write keys under names of their own. A guard of `get`, `set` or `delete`
- * must not be bypassed by them (docs/recipes.md, "Guarding the map"), and a wrong agreed time must not end their keys.
+ * must not be bypassed by them (docs/typed/recipes.md, "Guarding the map"), and a wrong agreed time must not end their keys.
  */
 
 import { decodeValue } from '@gaios/codec';

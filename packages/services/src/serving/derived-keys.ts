@@ -1,4 +1,4 @@
-/** Tells callers the group of a call whose member derives its key, and refuses the call elsewhere (docs/keys.md). */
+/** Tells callers the group of a call whose member derives its key, and refuses the call elsewhere (docs/typed/keys.md). */
 
 import { createHash } from 'node:crypto';
 import { decodeValue } from '@gaios/codec';

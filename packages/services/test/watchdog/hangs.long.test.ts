@@ -1,4 +1,4 @@
-/** Users' code that hangs outside the log, in real processes (docs/failures.md, "Other code that hangs"). */
+/** Users' code that hangs outside the log, in real processes (docs/typed/failures.md, "Other code that hangs"). */
 
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,5 +1,5 @@
 /**
- * Keeps frequent queries compiled (docs/sqlite.md, "Frequent queries"). SQLite compiles a statement again for each run if
+ * Keeps frequent queries compiled (docs/typed/sqlite.md, "Frequent queries"). SQLite compiles a statement again for each run if
  * its planner has looked at a parameter, as in `LIMIT ?`. A plus sign hides the parameter, and changes no value.
  *
  * Only queries outside the log get such a generic plan. Another plan may give rows in another order, and old entries must

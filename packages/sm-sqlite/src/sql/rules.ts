@@ -1,4 +1,4 @@
-/** Which SQL users' code may execute (docs/sqlite.md, "SQL that is refused"). */
+/** Which SQL users' code may execute (docs/typed/sqlite.md, "SQL that is refused"). */
 
 import { OWN_PREFIX, type Control, type Summary } from './summary.ts';
 

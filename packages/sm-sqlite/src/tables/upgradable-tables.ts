@@ -1,4 +1,4 @@
-/** Adds to a strict machine's database what a class outside a release needs: upgrades from `static previous` (docs/without-releases.md). */
+/** Adds to a strict machine's database what a class outside a release needs: upgrades from `static previous` (docs/typed/without-releases.md). */
 
 import { replicaOf, STRICT, type UserState } from '@gaios/machine';
 import { invalid, type Warning } from '@gaios/machine/internal';

@@ -1,4 +1,4 @@
-/** `gaios machine dead-letters|retry|drop` (docs/failures.md). A dead letter is named as `group/id`. */
+/** `gaios machine dead-letters|retry|drop` (docs/typed/failures.md). A dead letter is named as `group/id`. */
 
 import { InvalidArgumentError } from 'commander';
 import { decodeState } from '@gaios/codec';

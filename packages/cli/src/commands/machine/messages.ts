@@ -1,5 +1,5 @@
 /**
- * `gaios machine messages` (docs/messages.md). The channel from a machine to one receiver is named as
+ * `gaios machine messages` (docs/typed/messages.md). The channel from a machine to one receiver is named as
  * `sender's group/receiver's group/receiver's id`.
  */
 

@@ -1,4 +1,4 @@
-/** `gaios machine show`: a part of a state in memory (docs/data.md). */
+/** `gaios machine show`: a part of a state in memory (docs/typed/data.md). */
 
 import { INSPECT_LIMITS } from '@gaios/operations/internal';
 import type { Excerpt } from '@gaios/services/internal';

@@ -1,4 +1,4 @@
-/** `gaios machine skip` and `gaios machine allow`: handlers that cannot finish (docs/failures.md). */
+/** `gaios machine skip` and `gaios machine allow`: handlers that cannot finish (docs/typed/failures.md). */
 
 import { InvalidArgumentError, Option } from 'commander';
 import { printable } from '@gaios/sm-base';

@@ -1,4 +1,4 @@
-/** `gaios lock`: runs a program under a lock, and shows who holds locks (docs/data.md). */
+/** `gaios lock`: runs a program under a lock, and shows who holds locks (docs/typed/data.md). */
 
 import { hostname } from 'node:os';
 import { GaiosError } from '@gaios/client';

@@ -1,4 +1,4 @@
-/** `gaios map`: reads, changes and watches the replicated map (docs/data.md). */
+/** `gaios map`: reads, changes and watches the replicated map (docs/typed/data.md). */
 
 import { ReplicatedMap, type MapEvent } from '@gaios/recipes/client';
 import { printable } from '@gaios/sm-base';

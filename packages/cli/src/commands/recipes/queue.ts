@@ -1,4 +1,4 @@
-/** `gaios queue`: shows queues, and adds, removes and retries their jobs (docs/data.md). */
+/** `gaios queue`: shows queues, and adds, removes and retries their jobs (docs/typed/data.md). */
 
 import { CallError } from '@gaios/client';
 import { Queue, Queues, type JobStatus, type QueueCounts } from '@gaios/recipes/client';

@@ -65,4 +65,4 @@ export class OutcomeCheck {
 const changedPast = (name: string, instanceId: number): string =>
   `${name} now gives the entry of instance ${instanceId} another outcome than before the restart. Nothing is lost. ` +
   'Restart the node with the previous code, and put the change into a new version of the class, even if it only writes the same state in another way. ' +
-  'If the code is unchanged, it is not deterministic (docs/without-releases.md, "A class that differs")';
+  'If the code is unchanged, it is not deterministic (docs/typed/without-releases.md, "A class that differs")';

@@ -1,4 +1,4 @@
-/** `/machine/sql` and `/machine/state`: the data of a machine, in any group (docs/data.md). */
+/** `/machine/sql` and `/machine/state`: the data of a machine, in any group (docs/typed/data.md). */
 
 import { types } from 'node:util';
 import { encodeValue } from '@gaios/codec';

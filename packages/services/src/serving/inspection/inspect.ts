@@ -1,4 +1,4 @@
-/** Answers the request `inspect`, by which an operator looks at the data of a machine (docs/data.md). */
+/** Answers the request `inspect`, by which an operator looks at the data of a machine (docs/typed/data.md). */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
 import type { AttemptOptions } from '@gaios/machine/caller';
