@@ -24,7 +24,18 @@ const complain = (problem) => {
 const declarations = new Declarations();
 
 /** The pages that are not generated. Any other file in docs/reference/ is deleted. */
-const WRITTEN = ['slots', 'limits', 'admin', 'commands', 'self-managing'];
+const WRITTEN = [
+  'slots',
+  'limits',
+  'admin',
+  'commands',
+  'self-managing',
+  'state-machines',
+  'requests',
+  'installing',
+  'operations',
+  'forks',
+];
 
 /** The path of each page in docs/, and its text. */
 const pages = [
@@ -34,7 +45,10 @@ const pages = [
   ['reference/tuning', tuningPage(optionRows)],
   ['reference/metrics', metricsPage(metricRows)],
   ['reference/events', eventsPage(declarations)],
-  ...WRITTEN.map((name) => [`reference/${name}`, readFileSync(join(root, `docs/reference/${name}.md`), 'utf8')]),
+  ...WRITTEN.map((name) => [
+    `reference/${name}`,
+    readFileSync(join(root, `docs/reference/${name}.md`), 'utf8'),
+  ]),
 ];
 
 const wanted = new Map(pages.map(([name, text]) => [`docs/${name}.md`, text]));

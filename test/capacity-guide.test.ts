@@ -1,4 +1,4 @@
-/** The backfill of docs/capacity.md converts the rows of an earlier release, between commands and through a restart. */
+/** The backfill of docs/typed/running.md converts the rows of an earlier release, between commands and through a restart. */
 
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,7 +30,7 @@ test('the backfill of the guide converts every row', async () => {
     return cluster.complete(handle[name](...argument));
   };
   await call('fill');
-  writeFileSync(machines, codeBlocks('docs/capacity.md', 'ts')[0]);
+  writeFileSync(machines, codeBlocks('docs/typed/running.md', 'ts')[0]);
   await cluster.deploy(machines);
   await cluster.waitForRelease();
   expect(await call('remaining')).toBe(ROWS);

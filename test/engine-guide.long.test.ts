@@ -21,7 +21,7 @@ const save = async (page, change = (text) => text) => {
 
 test('the counter of the README keeps its count', async () => {
   await save('README.md');
-  expect(await project.run('node counter.mjs && node counter.mjs')).toMatch(/^0 2\n(.*\n)*2 4\n/m);
+  expect(await project.run('node counter.mjs && node counter.mjs')).toBe('visits: 1\nvisits: 2\n');
 }, 120_000);
 
 test('a fourth node joins the warehouse, and both callbacks report', async () => {

@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
-const TYPED = `changing-machines data determinism drizzle effects events failures getting-started keys live-views
+const TYPED =
+  `changing-machines data determinism drizzle effects events failures getting-started keys live-views
   machines messages recipes sqlite testing timers without-releases`.split(/\s+/);
 
 /** From a former page of docs/ to its place now. */

@@ -32,7 +32,9 @@ test('`gaios status` knows the release before it', () => {
 });
 
 test('the images and archives that the manual names have it', () => {
-  const pages = readdirSync(`${root}docs`, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
+  const pages = readdirSync(`${root}docs`, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.md'),
+  );
   const paths = ['README.md', 'deploy/Dockerfile', ...pages.map((name) => `docs/${name}`)];
   const named = paths.flatMap((path) => found(path, /\bgaios[:-](\d+\.\d+\.\d+)/g));
   expect(new Set(named)).toEqual(new Set([version]));

@@ -75,9 +75,10 @@ test(
       import { performer } from 'gaios';
       import { Mail } from './notes.mjs';
       export const performers = [performer(Mail, 'letter', (to) => console.log('a letter to ' + to))];`;
-    const [module, notes] = codeBlocks('docs/clients.md', 'js').filter((block) =>
-      /^\/\/ \w+\.mjs\n/.test(block),
-    );
+    const [authenticate, module, notes] = ['docs/clients.md', 'docs/typed/clients.md']
+      .flatMap((page) => codeBlocks(page, 'js'))
+      .filter((block) => /^\/\/ \w+\.mjs\n/.test(block));
+    project.write('authenticate.mjs', authenticate);
     project.write('server.mjs', module + performers);
     project.write('notes.mjs', notes + mail);
     const [peer, clients] = [await freePort(), await freePort()];

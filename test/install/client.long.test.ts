@@ -191,7 +191,9 @@ needs('chromium')(
 needs('curl')('the curl lines of the manual answer as it says', async () => {
   const node = await serve();
   const project = new Project(join(scratch, 'curl'), { TOKEN, no_proxy: '*' });
-  const block = codeBlocks('docs/clients.md', 'sh').find((each) => each.includes('/machines/1/append'))!;
+  const block = codeBlocks('docs/typed/clients.md', 'sh').find((each) =>
+    each.includes('/machines/1/append'),
+  )!;
   const running = project.start(block.replaceAll('localhost:7300', new URL(node.clientUrl!).host));
   const answers = block.match(/^# .*\n/gm)!.map((line) => line.slice(2));
   expect((await running.prints(/^id: /m)).split('id: ')[0]).toBe(answers.join(''));

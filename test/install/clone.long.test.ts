@@ -2,16 +2,7 @@
 
 import { expect } from '@jest/globals';
 import { needs } from '../support/needs.ts';
-import {
-  clone,
-  command,
-  expectThreeNodes,
-  install,
-  INSTALLING,
-  lazy,
-  LONG_MS,
-  namesIn,
-} from './installation.ts';
+import { clone, command, expectThreeNodes, install, TOOLS, lazy, LONG_MS, namesIn } from './installation.ts';
 
 const installedClone = lazy(async () => {
   const project = await clone();
@@ -34,8 +25,8 @@ needs('git')(
   'the separate packages work, and export the same names',
   async () => {
     const built = await installedClone();
-    await built.run(`npm_config_yes=true ${command(INSTALLING, '-r pack')}`);
-    const project = await install('from-archives', command(INSTALLING, '*.tgz'));
+    await built.run(`npm_config_yes=true ${command(TOOLS, '-r pack')}`);
+    const project = await install('from-archives', command(TOOLS, '*.tgz'));
     await expectThreeNodes(project, '@gaios/sm-sqlite');
     expect(await project.run('npx --no -- gaios --help')).toContain('Usage: gaios');
     const name = (await built.run('npm pack --silent')).trim();

@@ -21,6 +21,7 @@ import {
 
 export const LONG_MS = 900_000;
 export const INSTALLING = 'docs/server.md';
+export const TOOLS = 'docs/reference/installing.md';
 
 export let scratch: string;
 export let env: NodeJS.ProcessEnv;
@@ -48,7 +49,7 @@ export const lazy = <T>(make: () => Promise<T>): (() => Promise<T>) => {
 
 /** The manual's programs that start a node themselves. */
 export const embeddingPrograms = (): string[] =>
-  codeBlocks('docs/server.md', 'js').filter((block) => block.includes('Node.run('));
+  codeBlocks('docs/typed/running.md', 'js').filter((block) => block.includes('Node.run('));
 
 /** The line of a shell block that contains the words, with this run's folders in the place of the examples. */
 export const command = (file: string, words: string): string => {

@@ -9,7 +9,7 @@ import {
   embeddingPrograms,
   failureOf,
   fromArchive,
-  INSTALLING,
+  TOOLS,
   LONG_MS,
   scratch,
 } from './installation.ts';
@@ -68,7 +68,7 @@ const deployBundle = async (
   name: string,
   change = (line: string) => line,
 ): Promise<Project> => {
-  await project.run(change(command(INSTALLING, 'npx esbuild').replace('npx ', `${root}node_modules/.bin/`)));
+  await project.run(change(command(TOOLS, 'npx esbuild').replace('npx ', `${root}node_modules/.bin/`)));
   const deployed = new Project(join(scratch, name));
   await deployed.run(`mv ${project.folder}/out/* . && mkdir node_modules
     ln -s ${project.folder}/node_modules/better-sqlite3 node_modules`);

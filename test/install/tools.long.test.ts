@@ -10,7 +10,7 @@ import {
   embeddingPrograms,
   env,
   install,
-  INSTALLING,
+  TOOLS,
   lazy,
   LONG_MS,
   scratch,
@@ -20,7 +20,7 @@ import { codeBlocks, freePorts, Project, root } from './project.ts';
 
 /** The first code in the row of a tool. */
 const settingOf = (tool: string): string => {
-  const rows = readFileSync(join(root, INSTALLING), 'utf8').split('\n');
+  const rows = readFileSync(join(root, TOOLS), 'utf8').split('\n');
   return rows
     .find((row) => row.startsWith(`| ${tool} `))!
     .split('|')[2]
@@ -91,7 +91,7 @@ test(
     expect(await project.run('npx --no -- tsc && node dist/main.js')).toBe('99\n');
     project.write('serve.js', `require('gaios').readOptions({ args: ['--data-dir'] });`);
     await project.run('npm install -D esbuild');
-    await project.run(command(INSTALLING, 'npx esbuild'));
+    await project.run(command(TOOLS, 'npx esbuild'));
     expect(await project.run('node out/serve.mjs 2>&1 || true')).toContain("code: 'INVALID_OPTIONS'");
   },
   LONG_MS,

@@ -13,7 +13,9 @@ const folder = mkdtempSync(join(tmpdir(), 'gaios-store-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 symlinkSync(fileURLToPath(new URL('../node_modules', import.meta.url)), join(folder, 'node_modules'));
 
-const guide = readFileSync(new URL('../../../docs/state-machines.md', import.meta.url), 'utf8');
+const guide = ['state-machines.md', 'reference/state-machines.md']
+  .map((page) => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8'))
+  .join('');
 const codeOf = (file: string): string => new RegExp(`\`\`\`js\n(// ${file}\n[^]*?)\`\`\``).exec(guide)![1];
 const testkit = (file: string): URL => new URL(`../../../packages/testkit/dist/${file}`, import.meta.url);
 

@@ -72,7 +72,7 @@ export const errorCodes = {
    * The machine has no room to remember another idempotency key for this caller. This call changed nothing.
    *
    * What to do: Try again when older keys have expired. To make more room, raise `idempotencyBytesMax` with `setLimits`
-   * (docs/clients.md, "Idempotency keys").
+   * (docs/typed/clients.md, "Idempotency keys").
    */
   IDEMPOTENCY_KEYS_FULL:
     'the machine has no room for another idempotency key of this caller; try again when older ones have expired',

@@ -6,7 +6,7 @@ export const errorCodes = {
    * The native addon better-sqlite3 is missing, or was compiled for another version of Node.js.
    *
    * What to do: Install version 13 on Node.js 22.14 and later. On Node.js 20, install version 12 and let it compile. If you
-   * bundle your service, keep the addon out of the bundle (docs/server.md, "If the installation fails").
+   * bundle your service, keep the addon out of the bundle (docs/reference/installing.md, "If the installation fails").
    */
   STORAGE_NOT_COMPILED: 'SQLite is not compiled for this version of Node.js',
   /**

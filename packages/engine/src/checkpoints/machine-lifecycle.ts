@@ -1,6 +1,6 @@
 /**
  * Opens the users' machines of one group before anything else is asked of them, and closes them when nothing else is under
- * way (docs/state-machines.md, "What may overlap").
+ * way (docs/reference/state-machines.md, "What may overlap").
  */
 
 import { CLOSE_GROUP, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';

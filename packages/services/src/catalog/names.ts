@@ -1,4 +1,4 @@
-/** The names by which HTTP and the `gaios` command address machines: `static smName` (docs/clients.md, "Names"). */
+/** The names by which HTTP and the `gaios` command address machines: `static smName` (docs/typed/clients.md, "Names"). */
 
 import type { Definition, MachineReplica } from '@gaios/machine';
 import { invalid } from '@gaios/machine/internal';

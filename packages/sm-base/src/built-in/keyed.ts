@@ -1,7 +1,7 @@
 /** What a node and a caller know of a state machine whose calls each concern one key, as those of `KeyedStateMachine` do. */
 
 /**
- * A state machine with `readonly [KEYED] = true` promises three things (docs/state-machines.md, "Calls with a key"):
+ * A state machine with `readonly [KEYED] = true` promises three things (docs/reference/state-machines.md, "Calls with a key"):
  * its values are a `KeyedValue` in Gaios's codec, the queries of its callers are a `KeyedQuery`, and it answers a
  * `ChangesQuery`. HTTP then takes an operation as JSON, `authorize` sees it decoded, and a live query waits for its key.
  */

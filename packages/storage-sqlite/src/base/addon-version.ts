@@ -17,7 +17,7 @@ export function checkAddonVersion(): void {
   if (version === undefined || Number.parseInt(version) < 13) return;
   throw new GaiosError(
     'STORAGE_NOT_COMPILED',
-    `better-sqlite3 ${version} does not run on Node.js ${node}. Install Node.js 22.14, or 24 or later. To keep this Node.js, run \`npm install better-sqlite3@12 --ignore-scripts=false\`. For pnpm and yarn, see docs/server.md, "Node.js 20"`,
+    `better-sqlite3 ${version} does not run on Node.js ${node}. Install Node.js 22.14, or 24 or later. To keep this Node.js, run \`npm install better-sqlite3@12 --ignore-scripts=false\`. For pnpm and yarn, see docs/reference/installing.md, "Node.js 20"`,
     { facts: { version, node } },
   );
 }

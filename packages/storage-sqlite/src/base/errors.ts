@@ -61,7 +61,7 @@ function isOfBundledAddon(error: unknown): boolean {
 /** Package managers that run install scripts only on request leave version 12 uncompiled, and barely mention it. */
 function notCompiled(error: unknown, facts: Readonly<Record<string, unknown>>): GaiosError {
   const way = runsVersion13()
-    ? 'run `npm install better-sqlite3@13`, which comes compiled for most systems (docs/server.md, "If the installation fails")'
+    ? 'run `npm install better-sqlite3@13`, which comes compiled for most systems (docs/reference/installing.md, "If the installation fails")'
     : 'let better-sqlite3 run its install script (npm install-scripts approve, pnpm approve-builds), then run `npm rebuild better-sqlite3 --ignore-scripts=false`. Node.js 22.14 and later need no compiler';
   const detail = `SQLite is not compiled for Node.js ${process.version}: ${way}`;
   return new GaiosError('STORAGE_NOT_COMPILED', detail, { facts, cause: error });

@@ -1,4 +1,4 @@
-/** Checks that a node calls the methods of a machine only as the table allows (docs/state-machines.md, "What may overlap"). */
+/** Checks that a node calls the methods of a machine only as the table allows (docs/reference/state-machines.md, "What may overlap"). */
 
 import { CLOSE_GROUP, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { SimViolation } from './violation.ts';
