@@ -1,4 +1,4 @@
-/** docs/recipes.md and docs/clients.md as a user follows them, in a folder that has the package `gaios`. Needs a build. */
+/** docs/typed/recipes.md and docs/clients.md as a user follows them, in a folder that has the package `gaios`. Needs a build. */
 
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -43,7 +43,7 @@ test(
   async () => {
     const dev = project.start(`node node_modules/gaios/dist/bin.js dev --port ${await freeDevPort()}`);
     const [address] = /ws:\/\/\S+/.exec(await dev.prints(/ws:\/\/\S+\n/))!;
-    project.write('main.mjs', codeBlocks('docs/recipes.md', 'js').join('\n'));
+    project.write('main.mjs', codeBlocks('docs/typed/recipes.md', 'js').join('\n'));
     expect(await project.run(`node main.mjs ${address}`)).toBe(
       'true bigint\nundefined\n10.0.0.7:8080\nundefined\nann 1\nbob true\n10 set 20\nann true\n1\n2 1\n',
     );
@@ -75,9 +75,10 @@ test(
       import { performer } from 'gaios';
       import { Mail } from './notes.mjs';
       export const performers = [performer(Mail, 'letter', (to) => console.log('a letter to ' + to))];`;
-    const [module, notes] = codeBlocks('docs/clients.md', 'js').filter((block) =>
-      /^\/\/ \w+\.mjs\n/.test(block),
-    );
+    const [authenticate, module, notes] = ['docs/clients.md', 'docs/typed/clients.md']
+      .flatMap((page) => codeBlocks(page, 'js'))
+      .filter((block) => /^\/\/ \w+\.mjs\n/.test(block));
+    project.write('authenticate.mjs', authenticate);
     project.write('server.mjs', module + performers);
     project.write('notes.mjs', notes + mail);
     const [peer, clients] = [await freePort(), await freePort()];
