@@ -12,6 +12,7 @@ import { deletionProbes } from './damage/deletion-probes.ts';
 import { damageProbes } from './damage/probes.ts';
 import { byteForkProbes } from './forks/byte-probes.ts';
 import { forkProbes } from './forks/probes.ts';
+import { keyedProbes } from './keyed/probes.ts';
 import { linkProbes } from './machines/link-probes.ts';
 import { nodeProbes } from './machines/node-probes.ts';
 import { replicaProbes } from './machines/replica-probes.ts';
@@ -62,6 +63,7 @@ export const probes = {
   ...integerProbes,
   ...mixedProbes,
   ...platformProbes,
+  ...keyedProbes,
 } as const;
 
 export type ProbeName = keyof typeof probes;

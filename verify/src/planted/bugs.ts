@@ -13,6 +13,7 @@ import { backupBugs } from './engine/bugs-backups.ts';
 import { recoveryBugs } from './engine/bugs-recovery.ts';
 import { callbackBugs } from './engine/bugs-callbacks.ts';
 import { identityBugs } from './engine/bugs-identity.ts';
+import { keyedBugs } from './engine/bugs-keyed.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
 import { leftoverBugs } from './engine/bugs-leftovers.ts';
 import { linkBugs } from './engine/bugs-links.ts';
@@ -73,6 +74,7 @@ export const plantedBugs = {
   ...overloadBugs,
   ...orderBugs,
   ...slotBugs,
+  ...keyedBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;
