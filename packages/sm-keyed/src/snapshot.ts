@@ -24,7 +24,7 @@ export class TableSnapshot implements Snapshot {
     this.bytes = this.#pieces(slices);
   }
 
-  readonly #beforeChange: ChangeObserver = (slot, entry) => {
+  readonly #beforeChange: ChangeObserver = (slot, entry): void => {
     if (!this.#slots.has(slot)) return;
     if (entry === undefined) return void this.#entriesOf(slot);
     // An entry with a later position is new, or has been saved.
