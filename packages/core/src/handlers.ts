@@ -97,8 +97,9 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       if (isFree && voterStatus.answersVotes(first)) {
         const reply = acceptor.accept(from, message);
         if (reply.verdict === 'accepted') {
-          // Conclude before replying, because an `Accept` for a deferred voter may say that its own instances are
-          // already chosen. The reply then acknowledges that as well, and the leader need not announce it again.
+          // Learn what is chosen before replying. A voter that the quorum does not need gets its `Accept` late
+          // (proposer/thrifty.ts), and that message may say that the instances in it are already chosen. The reply then
+          // acknowledges that as well, and the leader need not announce it again.
           followerRole.conclude(from, message);
           const { chosenUpTo, checksum } = state.learner;
           out.vote(from.nodeId, reply.chosenUpTo === chosenUpTo ? reply : { ...reply, chosenUpTo, checksum });

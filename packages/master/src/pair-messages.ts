@@ -26,7 +26,7 @@ export interface PairMessageMap {
     readonly agreedMs?: number | undefined;
     /** How long ago the answer to `echo` arrived, in whole ms. Absent: 0, or not known. */
     readonly echoAgeMs?: number | undefined;
-    /** The version of flow control that the sender speaks, which is 1. A peer that does not send it is refused. */
+    /** The version of flow control that the sender speaks, which is 1. Nodes of 0.12.0 need it from their peers. */
     readonly flowVersion?: number | undefined;
     /** The smIds of the machines whose `stateHash` is slow, as far as the sender knows. Since 0.11.0. */
     readonly slowHashes?: readonly number[] | undefined;

@@ -8,7 +8,7 @@ import type { Node, Snapshot, StateMachine } from 'gaios/engine';
 import { bare, syncedLog } from '../bare.ts';
 import { startNode } from '../nodes.ts';
 import type { Prepare, Row } from '../row.ts';
-import { inFlight, listOf, warmUp, type Scene } from '../scene.ts';
+import { inFlight, warmUp, type Scene } from '../scene.ts';
 
 const ACCOUNTS = 1;
 const GROUPS = 2;
@@ -66,15 +66,43 @@ class ByHand extends SnapshotStateMachine<number> {
   }
 }
 
-const start = async (scene: Scene, make: () => StateMachine): Promise<Node> =>
-  (await startNode(scene, () => ({ groupCount: GROUPS, stateMachines: () => [make()] }))).node;
+/** Keys that all begin in group 0. */
+const keysOf = (count: number): string[] => {
+  const keys: string[] = [];
+  for (let number = 0; keys.length < count; number++)
+    if (slotOfKey(`account-${number}`, GROUPS) % GROUPS === 0) keys.push(`account-${number}`);
+  return keys;
+};
 
-/** Payments to a thousand keys, through the handles of the node. */
+/** A class under test, and the value with which it pays one cent to a key. */
+interface Kind {
+  readonly make: () => StateMachine;
+  readonly valueOf: (key: string) => Uint8Array;
+}
+
+const ONE_CENT = { type: 'pay', cents: 1 } as const;
+const keyed: Kind = { make: () => new Accounts(), valueOf: (key) => encodeValue({ key, operation: ONE_CENT }) };
+const byHand: Kind = { make: () => new ByHand(), valueOf: (key) => Buffer.from(JSON.stringify({ key, ...ONE_CENT })) };
+
+/** Starts a node in which each of the keys has one cent. The node is alone, so the keys can bypass the log, which would take longer than the work that is measured. */
+const startWith = async (scene: Scene, { make, valueOf }: Kind, keys: readonly string[]): Promise<Node> => {
+  const machines: StateMachine[] = [];
+  const stateMachines = (): StateMachine[] => [machines[machines.push(make()) - 1]!];
+  const { node } = await startNode(scene, () => ({ groupCount: GROUPS, stateMachines }));
+  const context = { groupIdx: 0, instanceId: 0, batchIndex: 0, nowMs: Date.now() };
+  for (const key of keys) machines[0]!.execute(valueOf(key), context);
+  return node;
+};
+
+/** At the large size, this makes a million keys. */
+const KEYS_PER_CALL = 50;
+
+/** Payments to random keys, through the handles of the node. */
 const payments =
-  (make: () => StateMachine, pay: (node: Node, key: string) => Promise<unknown>): Prepare =>
+  (kind: Kind, pay: (node: Node, key: string) => Promise<unknown>): Prepare =>
   async (scene) => {
-    const node = await start(scene, make);
-    const keys = listOf(1_000, () => scene.text(12));
+    const keys = keysOf(KEYS_PER_CALL * scene.size);
+    const node = await startWith(scene, kind, keys);
     const balances = new Map<string, number>();
     const call = async (): Promise<void> => {
       const key = keys[scene.below(keys.length)]!;
@@ -86,7 +114,7 @@ const payments =
       run: () => inFlight(scene.size, CALLERS, call),
       check: () =>
         equal(
-          [...balances.values()].reduce((sum, cents) => sum + cents, 0),
+          [...balances.values()].reduce((sum, cents) => sum + cents - 1, 0),
           warm + scene.size,
         ),
     };
@@ -97,29 +125,21 @@ const operations: Row = {
   item: 'call',
   size: 2_000,
   prepare: payments(
-    () => new Accounts(),
-    (node, key) => node.keyed<Accounts>(ACCOUNTS, key).propose({ type: 'pay', cents: 1 }),
+    keyed,
+    (node, key) => node.keyed<Accounts>(ACCOUNTS, key).propose(ONE_CENT),
   ),
   baselines: [
     {
       name: 'a class by hand',
       prepare: payments(
-        () => new ByHand(),
+        byHand,
         (node, key) =>
           node
             .stateMachine(ACCOUNTS, { key })
-            .propose(Buffer.from(JSON.stringify({ key, type: 'pay', cents: 1 }))),
+            .propose(byHand.valueOf(key)),
       ),
     },
   ],
-};
-
-/** Keys that all begin in group 0. */
-const keysOf = ({ size }: Scene): string[] => {
-  const keys: string[] = [];
-  for (let number = 0; keys.length < size; number++)
-    if (slotOfKey(`account-${number}`, GROUPS) % GROUPS === 0) keys.push(`account-${number}`);
-  return keys;
 };
 
 /** A million keys in one group, at the large size. The node hashes them, writes them, loads them into a second object as a test, and moves a slot. */
@@ -129,15 +149,10 @@ const upkeep: Row = {
   size: 100_000,
   isBackground: true,
   prepare: async (scene) => {
-    const machines: Accounts[] = [];
-    const node = await start(scene, () => machines[machines.push(new Accounts()) - 1]!);
-    const keys = keysOf(scene);
+    const keys = keysOf(scene.size);
     const key = keys.pop()!;
-    const operation = { type: 'pay', cents: 1 } as const;
-    // The node is alone, so the keys can bypass the log, which would take longer than the work that is measured.
-    const context = { groupIdx: 0, instanceId: 0, batchIndex: 0, nowMs: Date.now() };
-    for (const each of keys) machines[0]!.execute(encodeValue({ key: each, operation }), context);
-    await node.keyed<Accounts>(ACCOUNTS, key).propose(operation);
+    const node = await startWith(scene, keyed, keys);
+    await node.keyed<Accounts>(ACCOUNTS, key).propose(ONE_CENT);
     const slot = slotOfKey(key, GROUPS);
     return {
       run: async () => {
@@ -153,7 +168,7 @@ const upkeep: Row = {
     };
   },
   baselines: bare('JSON to a file', (scene) => {
-    const accounts = keysOf(scene).map((key) => [key, { cents: 1, changedMs: Date.now() }]);
+    const accounts = keysOf(scene.size).map((key) => [key, { cents: 1, changedMs: Date.now() }]);
     const append = syncedLog(scene);
     return () => append(JSON.stringify(accounts));
   }),

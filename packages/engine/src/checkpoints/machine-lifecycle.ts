@@ -1,6 +1,6 @@
 /**
  * Opens the users' machines of one group before any other of their methods is called, and closes them when no other
- * call is under way (docs/state-machines.md, "What may overlap").
+ * call is under way (docs/reference/state-machines.md, "What may overlap").
  */
 
 import { CLOSE_GROUP, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';

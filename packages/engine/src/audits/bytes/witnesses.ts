@@ -22,9 +22,10 @@ const numbersIn = (rows: readonly HashRow[], smId: number): number[] =>
   (rows.find((row) => row[0] === smId && row[1] === NUMBERS)?.[3] ?? '').split('/').map(Number);
 
 /**
- * The witness for a machine whose fields cannot be read. It compares the sums of the hashes of the numbers in two
- * replicas' results. A number that only identifies a node is the same in each result, so the two sums then differ by a
- * fixed amount per result. After a fork, that amount changes from round to round.
+ * Tells a fork from a harmless difference, for a machine whose fields cannot be read. It compares two replicas by the
+ * sum of the hashes of all numbers in their results. A harmless number, such as the node's own id, differs between the
+ * replicas but is constant on each of them. So it makes the sums differ by the same amount per result in every round.
+ * After a fork, that amount changes from round to round.
  */
 export class NumberDrift {
   #first: { readonly apart: number; readonly count: number } | undefined;
