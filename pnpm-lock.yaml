@@ -542,6 +542,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -609,6 +612,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -664,6 +670,9 @@ importers:
 
   packages/client:
     dependencies:
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -758,7 +767,7 @@ importers:
         specifier: 'catalog:'
         version: 5.0.4
 
-  packages/machine:
+  packages/handles:
     dependencies:
       '@gaios/codec':
         specifier: workspace:*
@@ -766,6 +775,18 @@ importers:
       '@gaios/overload':
         specifier: workspace:*
         version: link:../overload
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+
+  packages/machine:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -821,6 +842,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -894,6 +918,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -933,6 +960,9 @@ importers:
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -982,6 +1012,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -1042,6 +1075,9 @@ importers:
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -1058,6 +1094,9 @@ importers:
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -1101,6 +1140,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -1168,9 +1210,9 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
-      '@gaios/machine':
+      '@gaios/handles':
         specifier: workspace:*
-        version: link:../packages/machine
+        version: link:../packages/handles
       '@gaios/master':
         specifier: workspace:*
         version: link:../packages/master
@@ -1259,6 +1301,9 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../packages/handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../packages/machine

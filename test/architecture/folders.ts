@@ -259,6 +259,12 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'admin/access',
     ],
   },
+  'packages/handles/src': {
+    protocol: [],
+    sessions: ['protocol', '.'],
+    slots: ['protocol', '.'],
+    '.': ['protocol', 'sessions', 'slots'],
+  },
   'packages/machine/src': {
     protocol: [],
     determinism: ['protocol'],
@@ -281,9 +287,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'memory/replay',
     ],
     'memory/replay': ['protocol', 'transaction', 'replica', 'memory'],
-    handle: ['protocol', 'handle/sessions', 'handle/slots'],
-    'handle/slots': ['protocol', 'handle'],
-    'handle/sessions': ['protocol', 'handle'],
+    handle: ['protocol'],
     '.': [
       'protocol',
       'determinism',
@@ -296,7 +300,6 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'replica/replay',
       'memory/replay',
       'handle',
-      'handle/slots',
     ],
   },
   'packages/recipes/src': {

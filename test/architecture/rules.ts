@@ -41,14 +41,21 @@ const BELOW_ENGINE = [
   '@gaios/proto/client',
 ];
 
-const BELOW_RUNTIME = [...BELOW_ENGINE, '@gaios/machine', '@gaios/machine/caller', '@gaios/releases'];
+const BELOW_RUNTIME = [
+  ...BELOW_ENGINE,
+  '@gaios/handles',
+  '@gaios/machine',
+  '@gaios/machine/caller',
+  '@gaios/releases',
+];
 
 /** Every folder with a package, and the packages that it may import. Imports only point downwards. */
 export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-base': pure('@gaios/sm-base'),
   'packages/overload': pure('@gaios/overload'),
   'packages/codec': pure('@gaios/codec', '@gaios/sm-base'),
-  'packages/machine': impure('@gaios/machine', '@gaios/codec', '@gaios/overload', '@gaios/sm-base'),
+  'packages/handles': impure('@gaios/handles', '@gaios/codec', '@gaios/overload', '@gaios/sm-base'),
+  'packages/machine': impure('@gaios/machine', '@gaios/codec', '@gaios/handles', '@gaios/sm-base'),
   'packages/core': pure('@gaios/core', '@gaios/sm-base'),
   'packages/master': pure('@gaios/master', '@gaios/core', '@gaios/sm-base'),
   'packages/config-sm': pure('@gaios/config-sm', '@gaios/core', '@gaios/sm-base'),
@@ -56,7 +63,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/checkpoint': impure('@gaios/checkpoint', '@gaios/core', '@gaios/sm-base'),
   proto: impure(
     '@gaios/proto',
-    '@gaios/machine/caller',
+    '@gaios/handles',
     '@gaios/core',
     '@gaios/master',
     '@gaios/config-sm',
@@ -65,6 +72,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   ),
   'packages/client': impure(
     '@gaios/client',
+    '@gaios/handles',
     '@gaios/machine/caller',
     '@gaios/proto/client',
     '@gaios/sm-base',
@@ -74,6 +82,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/sm-sqlite',
     '@gaios/sm-base',
     '@gaios/codec',
+    '@gaios/handles',
     '@gaios/machine',
     '@gaios/machine/caller',
     '@gaios/storage-sqlite',
@@ -83,6 +92,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/sm-keyed',
     '@gaios/sm-base',
     '@gaios/codec',
+    '@gaios/handles',
     '@gaios/machine',
     '@gaios/machine/caller',
   ),
@@ -135,6 +145,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/recipes': impure(
     '@gaios/recipes',
     '@gaios/codec',
+    '@gaios/handles',
     '@gaios/machine',
     '@gaios/machine/caller',
     '@gaios/sm-base',

@@ -1,6 +1,6 @@
 /** One attempt of a request, from the handle to its answer. */
 
-import { SILENCE, waitMsOf, type AttemptOptions, type MachineRequest } from '@gaios/machine/caller';
+import { SILENCE, waitMsOf, type AttemptOptions, type MachineRequest } from '@gaios/handles/internal';
 import { isPoll } from '@gaios/proto/client';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { Withdrawn } from '@gaios/sm-base/internal';

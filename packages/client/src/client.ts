@@ -1,16 +1,24 @@
 /** The client as users see it: handles over a remote service. */
 
-import { Handles, type KeyedHandle, type KeyedHandleOptions } from '@gaios/machine/caller';
-import type { AnyMachine, CleanUp, Handle, HandleOptions, HandleOptionsOf } from '@gaios/machine/caller';
+import {
+  MachineHandles,
+  type AnyMachine,
+  type Handle,
+  type HandleOptionsOf,
+  type MachineClass,
+  type StrictClass,
+} from '@gaios/machine/caller';
 import type {
-  MachineClass,
+  CleanUp,
+  HandleOptions,
+  KeyedHandle,
+  KeyedHandleOptions,
   ScanOptions,
   SlotResult,
   StateMachineHandle,
   StateMachineHandleOptions,
-  StrictClass,
   Timing,
-} from '@gaios/machine/caller';
+} from '@gaios/handles/internal';
 import type {
   AllGroupsHandle,
   AllGroupsOptionsOf,
@@ -158,7 +166,7 @@ export const connectOn = async (
     throw error;
   });
   const groupsOf = (smId: number): number => service.staticGroups.get(smId) ?? 0;
-  const handles = new Handles({
+  const handles = new MachineHandles({
     service,
     urgentService: () => laneService(''),
     laneService,
@@ -174,9 +182,9 @@ export const connectOn = async (
   const close = (): Promise<void> => (closing ??= handles.close(closed, DRAIN_MS).then(disconnect));
   return {
     timing: { clock, random, maxClockSkewMs, maxClockDriftPpm },
-    machine: (machine: number | MachineClass, where?: object) => handles.handle(machine, where) as never,
+    machine: (machine: number | MachineClass, where?: object) => handles.machine(machine, where) as never,
     allGroups: (machine: number | MachineClass, given?: object) => handles.allGroups(machine, given) as never,
-    stateMachine: (smId: number, where?: object) => handles.handle(smId, where, 'bytes') as never,
+    stateMachine: (smId: number, where?: object) => handles.stateMachine(smId, where) as never,
     keyed: (smId, key, given) => handles.keyed(smId, key, given) as never,
     listKeys: (smId, given) => handles.listKeys(smId, given),
     scanSlots: (smId: number, query: unknown, given?: object) =>

@@ -1,6 +1,6 @@
 /** The state of a live view as a store that components subscribe to. Equal views share one store, and so one watcher. */
 
-import type { CallError, LiveView } from '@gaios/machine/caller';
+import type { CallError, LiveView } from '@gaios/handles/internal';
 
 /** What `useLive` returns. It is the same object until one of its properties changes. */
 export interface LiveState<Value> {

@@ -1,6 +1,6 @@
 /** Checks what `connect` is given, which in plain JavaScript may be anything, and reads addresses as people type them. */
 
-import { tracingShape } from '@gaios/machine/caller';
+import { tracingShape } from '@gaios/handles/internal';
 import { CLIENT_TOKEN_LENGTH_MAX } from '@gaios/proto/client';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { ConnectOptions } from './types.ts';

@@ -1,9 +1,15 @@
 /** `gaios/react`: live views as a hook (docs/live-views.md). It needs React 18 or later. */
 
 import { useMemo, useSyncExternalStore } from 'react';
-import { CallError, LIVE } from '@gaios/machine/caller';
-import type { AnyMachine, Handle, LiveView, LiveViewOf, ViewsOf } from '@gaios/machine/caller';
-import type { KeyedHandle, StateMachineHandle } from '@gaios/machine/caller';
+import {
+  CallError,
+  LIVE,
+  type KeyedHandle,
+  type LiveView,
+  type LiveViewOf,
+  type StateMachineHandle,
+} from '@gaios/handles/internal';
+import type { AnyMachine, Handle, ViewsOf } from '@gaios/machine/caller';
 import { GaiosError, type KeyedTypes, type ResultOf } from '@gaios/sm-base';
 import { CONNECTING, stateOf, subscribe, type LiveState } from './live-store.ts';
 

@@ -5,8 +5,13 @@
  * Commands that overtake each other after a failure are put in order by their session.
  */
 
-import type { AttemptOptions, MachineAnswer, MachineRequest } from '@gaios/machine/caller';
-import type { MachineService, RequestKind } from '@gaios/machine/caller';
+import type {
+  AttemptOptions,
+  MachineAnswer,
+  MachineRequest,
+  MachineService,
+  RequestKind,
+} from '@gaios/handles/internal';
 import { isPoll, type NodeUrl, type Route, type Welcome } from '@gaios/proto/client';
 import { GaiosError, printable, type Timer } from '@gaios/sm-base';
 import { Attempt } from './attempt.ts';

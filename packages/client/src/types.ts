@@ -1,6 +1,6 @@
 /** What users pass to `connect`. */
 
-import type { OpenTelemetryApi } from '@gaios/machine/caller';
+import type { OpenTelemetryApi } from '@gaios/handles/internal';
 import type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 import type { Clock, Random } from '@gaios/sm-base';
 

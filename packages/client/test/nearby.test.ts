@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { decodeClientFrame } from '@gaios/proto/client';
 import { SeededRandom } from '@gaios/testkit';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Seen } from '../../machine/src/handle/seen.ts';
+import { Seen } from '../../handles/src/seen.ts';
 import { session, StateMachine, StrictMachine } from '../../node/src/index.ts';
 import { bounded, connect } from '../src/index.ts';
 

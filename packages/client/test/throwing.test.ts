@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { StrictMachine, unchecked } from '@gaios/machine';
-import { reject } from '@gaios/machine/caller';
+import { reject } from '@gaios/handles/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { CallError, isRejectionError, RejectionError, throwing } from '../src/index.ts';
 

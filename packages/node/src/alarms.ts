@@ -1,6 +1,6 @@
 /** `node.onAlarm`: runs the alarms of a `KeyedStateMachine` in each group of which the node is the master. */
 
-import type { CleanUp, KeyedHandle, StateMachineHandle, Timing } from '@gaios/machine/caller';
+import type { CleanUp, KeyedHandle, StateMachineHandle, Timing } from '@gaios/handles/internal';
 import type { NodeApi } from '@gaios/operations/internal';
 import { SparseLog, type MasterTask } from '@gaios/services/internal';
 import { GaiosError, type Logger } from '@gaios/sm-base';

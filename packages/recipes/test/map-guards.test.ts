@@ -1,7 +1,7 @@
 /** The map's counters and expiries bypass no guard of `set`, `get` and `delete`. */
 
 import { unchecked } from '@gaios/machine';
-import { reject } from '@gaios/machine/caller';
+import { reject } from '@gaios/handles/internal';
 import { MapMachine, ReplicatedMap } from '@gaios/recipes';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { start } from './stage.ts';

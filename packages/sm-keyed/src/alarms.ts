@@ -4,7 +4,7 @@
  * confirms that the key is still in this group, and that its alarm is due.
  */
 
-import type { KeyedHandle, Timing } from '@gaios/machine/caller';
+import type { KeyedHandle, Timing } from '@gaios/handles/internal';
 import { GaiosError, Heap, type HeapItem, type KeyedTypes, type Timer } from '@gaios/sm-base';
 import type { Alarm, AlarmQuery, Alarms, AlarmsQuery, Cursor } from './alarm-queries.ts';
 

@@ -1,7 +1,8 @@
 /** The base class for one state in memory for each key (docs/keyed-state-machine.md). */
 
 import { decodeValue } from '@gaios/codec';
-import { slotOfKey, type Schema } from '@gaios/machine/caller';
+import { slotOfKey } from '@gaios/handles/internal';
+import type { Schema } from '@gaios/machine/caller';
 import { CHECK_VALUE, GaiosError, inSlices, KEYED, SnapshotStateMachine } from '@gaios/sm-base';
 import type { ChangesQuery, KeyedQuery, KeyedValue, KeysPage, KeysQuery } from '@gaios/sm-base';
 import type { ResultOf, Tagged } from '@gaios/sm-base';

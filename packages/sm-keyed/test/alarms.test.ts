@@ -1,7 +1,7 @@
 /** The alarms of `node.onAlarm`, on virtual time. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { groupOfKey, slotOfKey } from '@gaios/machine/caller';
+import { groupOfKey, slotOfKey } from '@gaios/handles/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { expiring, Leases, LEASES } from './leases.ts';
 

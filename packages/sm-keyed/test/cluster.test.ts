@@ -1,7 +1,7 @@
 /** Handles, schemas, live queries, versions and the listing of keys, in a cluster. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { groupOfKey, slotOfKey } from '@gaios/machine/caller';
+import { groupOfKey, slotOfKey } from '@gaios/handles/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { KeyedStateMachine } from '../src/internal.ts';
 import { Leases, LEASES } from './leases.ts';

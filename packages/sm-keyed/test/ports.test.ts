@@ -1,7 +1,7 @@
 /** The class on real threads, and over HTTP. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { slotOfKey } from '@gaios/machine/caller';
+import { slotOfKey } from '@gaios/handles/internal';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { expiring, LEASES } from './leases.ts';

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { describe, expect, it, test } from '@jest/globals';
 import { encodeValue } from '@gaios/codec';
-import { slotOfKey } from '@gaios/machine/caller';
+import { slotOfKey } from '@gaios/handles/internal';
 import { stateMachineConformance } from '@gaios/testkit';
 import { KeyedStateMachine } from '../src/internal.ts';
 

@@ -1,7 +1,7 @@
 /** Runs views in a reader. Each has a snapshot of its own, and runs under the release that this snapshot holds. */
 
 import { REPLICA, type MachineReplica, type ViewQuery } from '@gaios/machine';
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import { NO_OBSERVER, type LoadRelease } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 

@@ -5,7 +5,8 @@ import type { Definition, Rules, StrictLimits, StrictMachine } from '@gaios/mach
 import type { CallerOf, Continuation, EffectOutcome, EventOf, MachineEffect } from '@gaios/machine/caller';
 import type { CallerContext, DefineSqliteView, ViewContext } from '@gaios/machine/caller';
 import type { MachineTypes, StrictContext, StrictTimer, TimerHandler } from '@gaios/machine/caller';
-import { checksOrder, invalid } from '@gaios/machine/internal';
+import { checksOrder } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import type { ExecuteContext } from '@gaios/sm-base';
 
 import type { Migration, StrictDatabase } from './base/machine-database.ts';

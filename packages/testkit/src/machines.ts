@@ -2,9 +2,10 @@
 
 import { decodeState, encodeValue } from '@gaios/codec';
 import { smIdOf, STRICT } from '@gaios/machine';
-import { Handles, type CallerClock, type MachineClass, type StrictClass } from '@gaios/machine/caller';
+import { MachineHandles, type MachineClass, type StrictClass } from '@gaios/machine/caller';
+import { invalid, type CallerClock } from '@gaios/handles/internal';
 import type { EffectOutcome, EffectResultOf, EffectsOf } from '@gaios/machine/caller';
-import { invalid, whyLosesData, type ReleasedClass } from '@gaios/machine/internal';
+import { whyLosesData, type ReleasedClass } from '@gaios/machine/internal';
 import type { Node } from 'gaios';
 import { groupsOf } from './sim/typed/objects.ts';
 import type { SimulatedClass } from './sim/typed/options.ts';
@@ -53,7 +54,7 @@ const STOPPED: CallerClock = {
  */
 export class TestMachines {
   readonly #replicas: Replicas;
-  readonly #handles: Handles;
+  readonly #handles: MachineHandles;
 
   /** Runs the migrations. @throws GaiosError INVALID_ARGUMENT, MACHINE_MIGRATION_FAILED */
   constructor(classes: readonly StrictClass[], options: TestMachinesOptions = {}) {
@@ -74,7 +75,7 @@ export class TestMachines {
     const { nowMs = Date.UTC(2030, 0), seed = 1, groupCount = groups } = options;
     checkCounts({ nowMs, seed, groupCount });
     const replicas = (this.#replicas = new Replicas(bySmId, { nowMs, seed, groupCount }));
-    this.#handles = new Handles({
+    this.#handles = new MachineHandles({
       service: serviceOf(replicas),
       clock: STOPPED,
       timeoutMs: () => 10_000,
@@ -92,7 +93,7 @@ export class TestMachines {
 
   /** Returns a handle, as `node.machine` does. Pass `{ caller }` to call as a user. */
   readonly machine: Node['machine'] = (machine: MachineClass | number, options?: object) =>
-    this.#handles.handle(machine, options) as never;
+    this.#handles.machine(machine, options) as never;
 
   /** The time, in ms since 1970. Only `advance` moves it. */
   get nowMs(): number {

@@ -2,7 +2,7 @@
 
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { replicaOf, type MachineReplica } from '@gaios/machine';
-import { isRejection } from '@gaios/machine/caller';
+import { isRejection } from '@gaios/handles/internal';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import type { MapChange, MapEvent } from '@gaios/recipes';
 import type { StateMachine } from '@gaios/sm-base';

@@ -1,7 +1,7 @@
 /** What a client does with the recipes. Each task records what it sees, and ends within a bounded time. */
 
 import { CallError } from '@gaios/client';
-import { parseCursor } from '@gaios/machine/caller';
+import { parseCursor } from '@gaios/handles/internal';
 import {
   LockMachine,
   Locks,

@@ -5,7 +5,7 @@
 
 import { encodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf, type Entry, type MachineReplica } from '@gaios/machine';
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';

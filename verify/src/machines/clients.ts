@@ -1,6 +1,6 @@
 /** The clients of a journal: they call its command and its view, watch its events, and note what they see. */
 
-import { parseCursor } from '@gaios/machine/caller';
+import { parseCursor } from '@gaios/handles/internal';
 import type { SeededRandom } from '@gaios/testkit';
 import type { ClientContext, PerformerContext } from '@gaios/testkit/sim';
 import { CallError, isRejection, isRejectionError, type Handle } from 'gaios';

@@ -1,6 +1,6 @@
 /** Rules for what nodes and handles do, each checked by one fixed schedule of a cluster. */
 
-import { formatCursor, parseCursor } from '@gaios/machine/caller';
+import { formatCursor, parseCursor } from '@gaios/handles/internal';
 import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import type { CallError, Node } from 'gaios';
 import { cutOff, endOf, expectEqual, Stage } from '../harness/probe.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { encodeValue } from '@gaios/codec';
 import { busyChannels, encodeEntry, replicaOf, waitingIn } from '@gaios/machine';
 import type { Channel, Entry, MachineReplica, Message, Receipt, UpgradeEntry } from '@gaios/machine';
-import { resultOf, type Reply } from '@gaios/machine/caller';
+import { resultOf, type Reply } from '@gaios/handles/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import { construct, stateIn, violated, type World } from '@gaios/testkit/internal';

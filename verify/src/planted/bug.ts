@@ -362,6 +362,7 @@ export const leases = (nemesis?: NemesisName): ByLeases =>
 
 export const probe = (name: ProbeName): ByProbe => ({ by: 'probe', name });
 
+export const handles = (name: string): string => `packages/handles/src/${name}.ts`;
 export const machine = (name: string): string => `packages/machine/src/${name}.ts`;
 export const core = (name: string): string => `packages/core/src/${name}.ts`;
 export const engine = (name: string): string => `packages/engine/src/${name}.ts`;

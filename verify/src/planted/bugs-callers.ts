@@ -1,6 +1,6 @@
 /** Planted bugs in callers, feeds, idempotency keys, live views and derived keys (verify/README.md, "Callers"). */
 
-import { bug, oneVoter, machine, probe, services, type ByCallers, type PlantedBug } from './bug.ts';
+import { bug, oneVoter, handles, machine, probe, services, type ByCallers, type PlantedBug } from './bug.ts';
 
 const inMemory: ByCallers = { by: 'callers', name: 'callers', given: oneVoter };
 const onSqlite: ByCallers = { ...inMemory, name: 'sqlite-callers' };
@@ -28,7 +28,7 @@ export const callerBugs = {
     'clients',
     'a handle fails a call that was refused for lack of room, although it has time to wait',
     { ...inMemory, given: { ...oneVoter, tuning: { maxPending: 1 } } },
-    { file: machine('handle/errors'), find: "  'OVERLOADED',\n", replace: '' },
+    { file: handles('errors'), find: "  'OVERLOADED',\n", replace: '' },
   ),
 
   // A1
@@ -160,7 +160,7 @@ export const callerBugs = {
     },
   ),
   'live-overtaken': bug('live', 'a result lacks a command of its watcher that has returned', inMemory, {
-    file: machine('handle/live-watcher'),
+    file: handles('live-watcher'),
     find: 'commands.returned !== returned',
     replace: 'commands.returned < returned',
   }),
@@ -177,7 +177,7 @@ export const callerBugs = {
     replace: 'return 0;',
   }),
   'live-stays-stale': bug('live', 'a watcher does not ask again after its node has failed', withFaults, {
-    file: machine('handle/live-watcher'),
+    file: handles('live-watcher'),
     find: 'await this.#backOff();\n        } else',
     replace: 'await new Promise(() => {});\n        } else',
   }),

@@ -1,6 +1,6 @@
 /** Planted bugs in the client, its port and the recipes (verify/README.md, "Clients and recipes"). */
 
-import { bug, machine, node, services, probe, type ByRecipes, type PlantedBug } from './bug.ts';
+import { bug, handles, machine, node, services, probe, type ByRecipes, type PlantedBug } from './bug.ts';
 
 const client = (name: string): string => `packages/client/src/${name}.ts`;
 const recipe = (name: string): string => `packages/recipes/src/${name}.ts`;
@@ -47,7 +47,7 @@ export const clientBugs = {
     },
   ),
   'repeat-renumbered': bug('clients', 'a command is repeated under a new number', probe('lostReply'), {
-    file: machine('handle/sessions/session'),
+    file: handles('sessions/session'),
     find: '    this.#closeGaps();\n',
     replace:
       '    this.#closeGaps();\n    this.#slots = this.#slots.map((slot) => ({ ...slot, number: this.#nextNumber++ }));\n',
@@ -67,7 +67,7 @@ export const clientBugs = {
     'a command that may have run is called retryable',
     probe('unanswered'),
     {
-      file: machine('handle/errors'),
+      file: handles('errors'),
       find: "outcome === 'not-executed' && (",
       replace: "outcome !== 'executed' && (",
     },

@@ -1,6 +1,6 @@
 /** Planted bugs in machines (verify/README.md, "Machines"). */
 
-import { machine, engine, services, probe, type ByJournal, type PlantedBug } from './bug.ts';
+import { handles, machine, engine, services, probe, type ByJournal, type PlantedBug } from './bug.ts';
 
 /** These bugs need no fault, so the run is short. */
 const journal: ByJournal = {
@@ -48,7 +48,7 @@ export const machineBugs = {
     does: 'a rejection is encoded like any result',
     change: [
       {
-        file: machine('replica/replies'),
+        file: handles('protocol/replies'),
         find: '  isRejection(result)\n',
         replace: "  isRejection(result) && result.code === ''\n",
       },
@@ -108,7 +108,7 @@ export const machineBugs = {
     does: 'a result beyond the limits stalls the group',
     change: [
       {
-        file: machine('replica/replies'),
+        file: handles('protocol/replies'),
         find: 'if (!(error instanceof GaiosError)) throw error;',
         replace: "if (!(error instanceof GaiosError) || error.code === 'VALUE_TOO_LARGE') throw error;",
       },
@@ -296,7 +296,7 @@ export const machineBugs = {
     does: 'a watcher asks for its last event again',
     change: [
       {
-        file: machine('protocol/cursor'),
+        file: handles('protocol/cursor'),
         find: 'last.number - events.length + 1',
         replace: 'last.number - events.length',
       },
@@ -478,7 +478,7 @@ export const machineBugs = {
     does: 'a command that may have run is reported as not executed',
     change: [
       {
-        file: machine('handle/sessions/session'),
+        file: handles('sessions/session'),
         find: "if (known?.outcome !== 'not-executed') call.isUnaccounted = true;",
         replace: '',
       },

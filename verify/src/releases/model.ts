@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { decodeState, decodeValue } from '@gaios/codec';
 import { commandsOf, type Entry, type Receipt } from '@gaios/machine';
-import { resultOf, type Reply } from '@gaios/machine/caller';
+import { resultOf, type Reply } from '@gaios/handles/internal';
 import type { SwitchEntry } from '@gaios/machine/internal';
 import { violated, type Objection } from '@gaios/testkit/internal';
 import type { ExecutedOperation } from '@gaios/testkit/sim';

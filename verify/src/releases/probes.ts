@@ -2,7 +2,7 @@
 
 import { decodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf, type Entry, type MachineReplica, type UpgradeEntry } from '@gaios/machine';
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import { describeRelease, packRelease } from '@gaios/releases/internal';
 import { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';

@@ -6,7 +6,7 @@
 import { Writable } from 'node:stream';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { decodeEntry, replicaOf, type Entry, type MachineReplica } from '@gaios/machine';
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import { ClassVersions, RealFiles, Releases } from '@gaios/testkit/internal';

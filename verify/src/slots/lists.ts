@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { slotOfKey } from '@gaios/machine/caller';
+import { slotOfKey } from '@gaios/handles/internal';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { SnapshotStateMachine } from '@gaios/sm-base';
 import type { ExecuteContext, QueryContext, SlotPage, Snapshot } from '@gaios/sm-base';

@@ -1,6 +1,6 @@
 /** Finds the machine that a command names, and lists what there is. */
 
-import type { MemberDescription } from '@gaios/machine/caller';
+import type { MemberDescription } from '@gaios/handles/internal';
 import type { ListedMachine, ListedMember } from '@gaios/services/internal';
 import { jsonLine } from '../command.ts';
 import { CliError } from '../failure.ts';

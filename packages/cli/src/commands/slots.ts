@@ -2,7 +2,7 @@
 
 import { bytesText, conflictLines } from '@gaios/engine/internal';
 import { CONFLICT_ADVICE, counted, ranges } from '@gaios/sm-base/internal';
-import { slotOfKey } from '@gaios/machine/caller';
+import { slotOfKey } from '@gaios/handles/internal';
 import { quantity } from '@gaios/operations/client/internal';
 import type { AnswerOf } from '@gaios/operations/internal';
 import type { LeftSlot, MoveOptions, SlotMove } from '@gaios/services/internal';

@@ -1,7 +1,7 @@
 /** `gaios watch`: prints the events of a machine, or the results of a view, whichever nodes fail (docs/data.md). */
 
-import { EVENTS_WAIT_MS, isRejection, LIVE } from '@gaios/machine/caller';
-import type { LiveViewOf, WatchedEvent } from '@gaios/machine/caller';
+import { EVENTS_WAIT_MS, isRejection, LIVE, type LiveViewOf } from '@gaios/handles/internal';
+import type { WatchedEvent } from '@gaios/machine/caller';
 import type { Watcher } from '@gaios/machine/internal';
 import { parseArgument, toJson } from '@gaios/services/json/internal';
 import { printable } from '@gaios/sm-base';

@@ -4,7 +4,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import { extendsNewRecipe } from '../replica/replay/advice.ts';
 import { RECIPES_ABOVE, type Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';

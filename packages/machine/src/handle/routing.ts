@@ -3,10 +3,16 @@
  * functions, so each call asks one. It does so once: a command is repeated in its session, which belongs to one group.
  */
 
-import type { MachineRequest, MachineService, Routed } from '../protocol/service.ts';
-import { AdmissionQueue, type AdmissionQueueParts } from './admission-queue.ts';
-import { backoffMs, type Call } from './call.ts';
-import { isTransient } from './errors.ts';
+import {
+  AdmissionQueue,
+  backoffMs,
+  isTransient,
+  type AdmissionQueueParts,
+  type Call,
+  type MachineRequest,
+  type MachineService,
+  type Routed,
+} from '@gaios/handles/internal';
 
 /** The most commands that ask for their group at once, or wait for one that does. */
 const WINDOW = 256;

@@ -1,7 +1,7 @@
 /** Lets the watchers of a machine that wait behind the same cursor share one request, so that a node holds one for all. */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { AttemptOptions, EventPage } from '../protocol/service.ts';
+import type { AttemptOptions, EventPage } from '@gaios/handles/internal';
 
 type Request = (options: AttemptOptions) => Promise<EventPage>;
 

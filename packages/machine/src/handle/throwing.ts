@@ -1,12 +1,17 @@
 /** `throwing`: a handle that throws each rejection as an error, so that no caller can take a refusal for a result. */
 
-import { invalid } from '../protocol/errors.ts';
+import {
+  invalid,
+  isRejection,
+  LIVE,
+  REJECTION_ERROR,
+  RejectionError,
+  type LiveOptions,
+  type Rejection,
+} from '@gaios/handles/internal';
 import type { AnyMachine, Callable, StrictClass } from '../protocol/members.ts';
-import { isRejection, type Rejection } from '../protocol/rejection.ts';
-import { REJECTION_ERROR, RejectionError } from './errors.ts';
-import { withMembers } from './handles.ts';
-import { callOrWatcher, LIVE } from './live.ts';
-import type { CallOptionsOf, Handle, LiveName, LiveOptions, ViewsOf } from './types.ts';
+import { callOrWatcher, withMembers } from './proxy.ts';
+import type { CallOptionsOf, Handle, LiveName, ViewsOf } from './types.ts';
 
 /** The commands and views of a machine, each with its `arguments` and its `result`. */
 type CallsOf<M> = {

@@ -1,19 +1,19 @@
 /** Reads a machine's events. It asks for the next page only when the last is used up, so a slow reader costs nothing. */
 
 import { decodeState } from '@gaios/codec';
-import { GaiosError } from '@gaios/sm-base';
-import { cursorsOf } from '../protocol/cursor.ts';
-import type { AttemptOptions, EventPage } from '../protocol/service.ts';
-import { watcherBackoffMs, type CallerClock } from './call.ts';
-import { CallError, isTransient } from './errors.ts';
-import type { Signals } from './signals.ts';
+import {
+  barrierMs,
+  CallError,
+  cursorsOf,
+  isBeyondLimit,
+  isTransient,
+  watcherBackoffMs,
+  type AttemptOptions,
+  type CallerClock,
+  type EventPage,
+  type Signals,
+} from '@gaios/handles/internal';
 import type { WatchedEvent } from './types.ts';
-
-/** How long a node may take to make sure that it is not cut off. It doubles with each failure, for slow networks. */
-const BARRIER_MS = 1_000;
-const BARRIER_MAX_MS = 8_000;
-
-export const barrierMs = (failures: number): number => Math.min(BARRIER_MAX_MS, BARRIER_MS * 2 ** failures);
 
 export interface WatcherParts {
   readonly clock: CallerClock;
@@ -118,6 +118,3 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
     return undefined;
   }
 }
-
-export const isBeyondLimit = (error: unknown): boolean =>
-  error instanceof GaiosError && 'watchersMax' in error.facts;

@@ -1,7 +1,7 @@
 /** The store of a `Machine`. */
 
 import { LazyArray } from '@gaios/codec';
-import type { Reply, ReplyStatus } from '../protocol/service.ts';
+import type { Reply, ReplyStatus } from '@gaios/handles/internal';
 import { encodedInRow, type EncodedValue } from '../protocol/encoded-values.ts';
 import { sharedCode } from '../replica/releases.ts';
 import { emptyHeader, timerKey } from '../replica/store.ts';

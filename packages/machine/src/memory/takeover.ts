@@ -1,6 +1,6 @@
 /** Carries a state in memory into a release: its migrations run, and each new field gets its initial value. */
 
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
 import { checksOrder } from '../strict/user-state.ts';

@@ -3,7 +3,7 @@
 import { decodeState } from '@gaios/codec';
 import { copyOfLegacyState } from './replay/migration.ts';
 import { STRICT } from '../protocol/classes.ts';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import { featuresOf } from '../protocol/features.ts';
 import { synchronous } from '../replica/handlers.ts';
 import { replicaOf } from '../replica/replica.ts';

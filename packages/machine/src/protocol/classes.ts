@@ -1,7 +1,7 @@
 /** What a caller can tell from the class of a machine, without an object of it. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { GROUPS_MAX } from './keys.ts';
+import { GROUPS_MAX } from '@gaios/handles/internal';
 
 /** The key of the method by which a strict machine makes its rules. It is called once the object is constructed in full. */
 export const STRICT: unique symbol = Symbol.for('gaios.strict');

@@ -2,7 +2,7 @@
 
 import { isChannelEntry, isDelivery, isPause } from './messages.ts';
 import type { ChannelEntry, DeliveryEntry, PauseEntry } from './messages.ts';
-import { SESSION_WINDOW, WIDE_WINDOW } from './service.ts';
+import { isSequence, isSessionId, SESSION_WINDOW, WIDE_WINDOW } from '@gaios/handles/internal';
 
 export interface CommandEntry {
   readonly kind: 'command';
@@ -277,20 +277,6 @@ export const format2: Rows<Exclude<Kind, 'command'>> = {
 };
 
 /** The id of a session is the nonce of the entry that opened it. */
-export const isSessionId = (id: unknown): id is string => typeof id === 'string' && id.length === 32;
-
-export const isSequence = (
-  session: unknown,
-  number: unknown,
-  floor: unknown,
-  window = WIDE_WINDOW,
-): boolean =>
-  isSessionId(session) &&
-  isPositive(number) &&
-  isPositive(floor) &&
-  floor <= number &&
-  number - floor < window;
-
 const isCommand = (
   name: unknown,
   argument: unknown,

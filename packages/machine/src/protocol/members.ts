@@ -1,7 +1,6 @@
 /** The types of a machine's members, from which the type of its handle is inferred. */
 
-import type { Caller } from './callers.ts';
-import type { Rejection } from './rejection.ts';
+import type { Caller, Rejection } from '@gaios/handles/internal';
 
 /** The part of Standard Schema, version 1, that Gaios uses. zod, valibot and ArkType implement it. */
 export interface Schema<Input = unknown, Output = Input> {

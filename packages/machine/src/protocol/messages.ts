@@ -1,7 +1,7 @@
 /** The entries by which a message gets from one machine to another (docs/internals/machines.md, "Messages"). */
 
 import { fieldsOf, isCount, type Fields } from '@gaios/sm-base/internal';
-import type { MachineTarget } from './service.ts';
+import type { MachineTarget } from '@gaios/handles/internal';
 
 /** The most bytes of a message's payload, and of the result of an internal command. They decide what handlers do. */
 export const MESSAGE_BYTES_MAX = 256 * 1024;

@@ -1,8 +1,7 @@
 /** Where a message goes. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { groupOfKey, GROUPS_MAX } from '../protocol/keys.ts';
-import type { MachineTarget } from '../protocol/service.ts';
+import { groupOfKey, GROUPS_MAX, type MachineTarget } from '@gaios/handles/internal';
 import { smIdOf } from './members.ts';
 
 /** `member` is for messages. @throws GaiosError INVALID_ARGUMENT */

@@ -4,7 +4,7 @@ import { encodeState, encodeValue } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { staticGroupsOf, STRICT } from '../protocol/classes.ts';
 import type { Entry, SwitchEntry } from '../protocol/entry-kinds.ts';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import { API_LEVEL } from '../protocol/features.ts';
 import type { MachineEffect, MachineMessage, StrictTimer } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';

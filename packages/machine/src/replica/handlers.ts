@@ -1,8 +1,7 @@
 /** What all kinds of handlers have in common. */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import { isRejection } from '../protocol/rejection.ts';
-import type { Reply } from '../protocol/service.ts';
+import { isRejection, type Reply } from '@gaios/handles/internal';
 import { statusReply } from './replies.ts';
 
 /** @throws GaiosError INVALID_ARGUMENT if the handler has returned a promise */

@@ -4,7 +4,7 @@
  */
 
 import { printable } from '@gaios/sm-base';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 
 export interface MachineLimits {
   /**

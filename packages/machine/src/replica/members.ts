@@ -2,7 +2,7 @@
 
 import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import type { DefineFeed } from '../protocol/feeds.ts';
 import type {
   CommandContext,

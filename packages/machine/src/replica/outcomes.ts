@@ -6,7 +6,7 @@
 
 import { encodePooled } from '@gaios/codec';
 import { hashText, mix, mixBytes, mixNumber, mixText } from '../hashes/mix.ts';
-import type { Reply } from '../protocol/service.ts';
+import type { Reply } from '@gaios/handles/internal';
 import {
   lastRankOf,
   type Header,

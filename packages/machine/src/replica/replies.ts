@@ -1,31 +1,11 @@
-/** Turns what a handler returned into a reply, and a reply into a tombstone. */
+/** The replies that only typed machines give, and what a purge leaves of a reply. */
 
 import { createHash } from 'node:crypto';
-import { decodeValue, encodePooled, encodeValue, VALUE_BYTES_MAX } from '@gaios/codec';
-import { GaiosError, NO_BYTES } from '@gaios/sm-base';
-import { isRejection, type Rejection } from '../protocol/rejection.ts';
-import type { Reply, ReplyStatus } from '../protocol/service.ts';
+import { decodeValue, encodeValue, VALUE_BYTES_MAX } from '@gaios/codec';
+import { NO_BYTES } from '@gaios/sm-base';
+import { resultReply, type Rejection, type Reply, type ReplyStatus } from '@gaios/handles/internal';
 
 export const statusReply = (status: ReplyStatus): Reply => ({ status, value: NO_BYTES });
-
-const replyBy =
-  (encode: typeof encodeValue) =>
-  (result: unknown, exact = false, bytesMax = VALUE_BYTES_MAX): Reply =>
-    isRejection(result)
-      ? {
-          status: 'rejected',
-          value: encode([result.code, result.details], { name: 'rejection', exact, bytesMax }),
-        }
-      : { status: 'result', value: encode(result, { name: 'result', exact, bytesMax }) };
-
-/**
- * `exact`: the result may hold a `Date` or a `Buffer`, as that of a strict machine may.
- * @throws GaiosError NOT_ENCODABLE, VALUE_TOO_LARGE
- */
-export const resultReply = replyBy(encodeValue);
-
-/** Like `resultReply`. The reply of a view is never stored, so it needs no memory of its own. */
-export const viewReply = replyBy(encodePooled);
 
 /**
  * The reply for a rejection that a handler has thrown. Its type is not among the handler's results, so the third element
@@ -37,17 +17,6 @@ export const thrownReply = ({ code, details }: Rejection): Reply => ({
 });
 
 export const DONE = resultReply(undefined);
-
-/** A command has changed the state whether or not its result can be sent, so the group goes on. */
-export const commandReply = (result: unknown, exact = false): Reply => {
-  try {
-    return resultReply(result, exact);
-  } catch (error) {
-    if (!(error instanceof GaiosError)) throw error;
-    // Not the message: the reply is part of the state, and messages change between versions.
-    return { status: 'lost', value: encodeValue([error.code, error.facts['path']]) };
-  }
-};
 
 /** What a purge leaves of a reply. One that holds no data, such as `true` or a bare rejection, stays as it is. */
 export const tombstoneOf = ({ status, value }: Reply): Reply => {

@@ -11,7 +11,7 @@ import {
   WIDE_WINDOW_BYTES,
   type Reply,
   type Sequence,
-} from '../protocol/service.ts';
+} from '@gaios/handles/internal';
 import { EXPIRIES_PER_OPEN, quotaOf } from './limits.ts';
 import { hashedName, isHashedName, statusReply, tombstoneOf } from './replies.ts';
 import type { Header, Store, StoredSession, Table } from './store.ts';

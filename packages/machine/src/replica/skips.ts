@@ -5,7 +5,7 @@
 
 import type { GaiosError } from '@gaios/sm-base';
 import { nonceOf } from '../protocol/entry.ts';
-import type { Reply } from '../protocol/service.ts';
+import type { Reply } from '@gaios/handles/internal';
 import { strictOf, type Header, type Store, type Table } from './store.ts';
 
 /** The place of an entry in the log of its group. */

@@ -3,7 +3,7 @@
  * The rules are in the other files of this folder, so that they are the same in memory and in SQLite.
  */
 
-import type { Reply } from '../protocol/service.ts';
+import type { Reply } from '@gaios/handles/internal';
 import { DEFAULT_LIMITS, type MachineLimits } from './limits.ts';
 
 /** Counters and settings. Each operation reads them once, changes them in place, and writes them back. */

@@ -1,7 +1,7 @@
 /** Checks a value with a schema whose output does not get into the log. */
 
 import { printable } from '@gaios/sm-base';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import type { Schema } from '../protocol/members.ts';
 import { checkSchema } from './validate.ts';
 

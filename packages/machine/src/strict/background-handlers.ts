@@ -4,7 +4,7 @@ import { decodeState } from '@gaios/codec';
 import { decodeLoggedState } from '@gaios/codec/internal';
 import type { DeadLettersEntry, EffectRef } from '../protocol/entry-kinds.ts';
 import type { StrictContext } from '../protocol/members.ts';
-import { codeOf } from '../protocol/rejection.ts';
+import { codeOf } from '@gaios/handles/internal';
 import type { Definition } from '../replica/definition.ts';
 import { TIMERS_PER_OPERATION } from '../replica/limits.ts';
 import { addEffect, isBacklogFull, removeEffect } from '../replica/outbox.ts';

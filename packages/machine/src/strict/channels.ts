@@ -5,7 +5,7 @@
 
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { DELIVERY_COUNT_MAX, type ChannelEntry, type LastReceived } from '../protocol/messages.ts';
-import type { MachineTarget } from '../protocol/service.ts';
+import type { MachineTarget } from '@gaios/handles/internal';
 import { strictOf, type Header, type Store, type Table } from '../replica/store.ts';
 
 export interface StoredMessage {

@@ -5,7 +5,7 @@
 
 import { encodeValue } from '@gaios/codec';
 import { withLaterStopwatches } from '../determinism/other-clocks.ts';
-import { codeOf, isRejection, rejectionsDroppedBy } from '../protocol/rejection.ts';
+import { codeOf, isRejection, rejectionsDroppedBy } from '@gaios/handles/internal';
 import type { UserState } from './user-state.ts';
 
 /** The first calls of each member are run twice more, and undone, to compare the outcomes. */

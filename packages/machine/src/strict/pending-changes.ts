@@ -2,7 +2,7 @@
 
 import { encodeState } from '@gaios/codec';
 import { revisionOf } from '../protocol/revisions.ts';
-import type { MachineTarget } from '../protocol/service.ts';
+import type { MachineTarget } from '@gaios/handles/internal';
 import { appendEvent } from '../replica/feed.ts';
 import { changedLimits, type MachineLimits } from '../replica/limits.ts';
 import { addEffect, nextEffectId } from '../replica/outbox.ts';

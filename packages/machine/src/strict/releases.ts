@@ -1,7 +1,7 @@
 /** Makes the objects of released classes, and brings the two sides of a switch together. */
 
 import type { SwitchEntry } from '../protocol/entry-kinds.ts';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import type { Definition, ReleaseRules } from '../replica/definition.ts';
 import type { Release, ReleasedClass, SwitchTrial, TrialOptions } from '../replica/releases.ts';
 import { REPLICA, type MachineReplica } from '../replica/replica.ts';

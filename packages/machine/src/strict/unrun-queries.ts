@@ -4,8 +4,7 @@
  */
 
 import { types } from 'node:util';
-import { invalid } from '../protocol/errors.ts';
-import { isRejection } from '../protocol/rejection.ts';
+import { invalid, isRejection } from '@gaios/handles/internal';
 import type { Observer } from '../replica/rules.ts';
 
 /** What the adapter reports. Releases contain the adapter, so this form must never change. */

@@ -2,7 +2,7 @@
 
 import { getEventListeners } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { WIDE_WINDOW } from '../../src/protocol/service.ts';
+import { WIDE_WINDOW } from '@gaios/handles/internal';
 import { expect, test } from '@jest/globals';
 import { EXECUTED_BEFORE, groupOfKey } from '../../../node/src/index.ts';
 import { MemoryList, range, start } from '@gaios/test-harness/kinds';

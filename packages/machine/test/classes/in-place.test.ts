@@ -1,5 +1,5 @@
 import { StrictMachine, unchecked } from '@gaios/machine';
-import { reject } from '@gaios/machine/caller';
+import { reject } from '@gaios/handles/internal';
 import { changeInPlace } from '@gaios/machine/internal';
 import { expect, test } from '@jest/globals';
 import { byHand } from './by-hand.ts';

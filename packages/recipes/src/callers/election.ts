@@ -1,6 +1,6 @@
 /** An election is a lock whose holder is the leader. */
 
-import type { HandleOptions } from '@gaios/machine/caller';
+import type { HandleOptions } from '@gaios/handles/internal';
 import type { Holder } from '../machines/replay/lock-machine.ts';
 import type { Caller } from './link/caller.ts';
 import { CALL, checked } from './link/options.ts';

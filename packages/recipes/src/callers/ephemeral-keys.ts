@@ -1,6 +1,6 @@
 /** The keys of a map that live as long as this client. If its lease has run out while it was cut off, it sets them again. */
 
-import { isRejection, type MachineCallOptions } from '@gaios/machine/caller';
+import { isRejection, type MachineCallOptions } from '@gaios/handles/internal';
 import type { MapMachine } from '../machines/map-machine.ts';
 import { failure, ignore, Interrupted, unlessFull } from './link/errors.ts';
 import { Revoked } from './link/lease.ts';

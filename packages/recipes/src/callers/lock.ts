@@ -1,6 +1,6 @@
 /** A lock that is held: it knows by its own clock how long it can be sure (docs/recipes.md). */
 
-import { GaiosError } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
 
 /** What a lock needs of the ticket that keeps it alive. */
 interface Claim {

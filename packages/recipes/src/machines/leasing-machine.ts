@@ -6,8 +6,9 @@
  */
 
 import { StrictMachine } from '@gaios/machine';
-import { reject, type StrictContext } from '@gaios/machine/caller';
-import { asResult, changeInPlace, ownFunction } from '@gaios/machine/internal';
+import { asResult, reject } from '@gaios/handles/internal';
+import type { StrictContext } from '@gaios/machine/caller';
+import { changeInPlace, ownFunction } from '@gaios/machine/internal';
 import { checkLimit } from './parts/limits.ts';
 import { mayUse, ownedBy, subjectOf, type Called, type Owned } from './parts/owners.ts';
 import { asEncoded, unpack, type Packed } from './parts/packed.ts';

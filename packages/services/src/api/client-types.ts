@@ -2,7 +2,7 @@
 
 import type { IncomingHttpHeaders, Server } from 'node:http';
 import type { Http2SecureServer, Http2Server } from 'node:http2';
-import type { Caller } from '@gaios/machine/caller';
+import type { Caller } from '@gaios/handles/internal';
 import type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 
 export interface ClientsOptions {

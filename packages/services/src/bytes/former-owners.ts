@@ -3,7 +3,7 @@
  * Request ids do not move with a slot. But no epoch returns, so the answer of a former owner is final.
  */
 
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import { GaiosError, type RequestId, type SlotPlace } from '@gaios/sm-base';
 import type { TimeLeft } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';

@@ -3,7 +3,7 @@
  * the first value of a handle. A replica of group 0 whose class has another number stalls (engine, `declarations.ts`).
  */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { groupsEntry, keyGroupsOf } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';

@@ -1,7 +1,7 @@
 /** The request ids that the callers of handles choose themselves (docs/internals/machines.md, "Request ids and fences"). */
 
 import { hash } from 'node:crypto';
-import { invalid } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import { checkRequestId, type RequestId } from '@gaios/sm-base';
 import { SESSION_PREFIX } from '@gaios/engine/internal';
 import type { CallRequest } from '../machines/requests.ts';

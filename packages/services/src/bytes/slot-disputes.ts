@@ -3,7 +3,7 @@
  * "Conflicts"). The directory records what the comparison has found, so that no later start needs the other groups.
  */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { disputesOf, sleep, type ServedGroup, type SlotTable } from '@gaios/engine/internal';
 import { CONFLICT_ADVICE } from '@gaios/sm-base/internal';

@@ -4,7 +4,7 @@
  * that has not changed since it was read.
  */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { initialRow, isOpenRow, reasonOf, reasonWithoutValues, sleep } from '@gaios/engine/internal';
 import type { ServedGroup, SlotRow, SlotTable } from '@gaios/engine/internal';

@@ -3,8 +3,7 @@
  * its own handles and for its clients, since only a node knows all groups.
  */
 
-import type { AttemptOptions, Reply, SlotLocation } from '@gaios/machine/caller';
-import { commandReply } from '@gaios/machine/internal';
+import { commandReply, type AttemptOptions, type Reply, type SlotLocation } from '@gaios/handles/internal';
 import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
 import { limited, timeLeft, type SlotRow, type TimeLeft } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';

@@ -3,7 +3,7 @@
  * replica fails or delays goes to the other voters too, which is safe because every step can be repeated.
  */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { timeLeft, type SlotRow, type SlotSteps } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';

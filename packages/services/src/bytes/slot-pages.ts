@@ -3,7 +3,7 @@
  * source's data, so it must not copy a replica that is wrong.
  */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError, type SlotPage, type Timer } from '@gaios/sm-base';
 import { timeLeft, type Agreement } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';

@@ -1,8 +1,7 @@
 /** Answers what callers and drivers ask a group about the slots of one of its machines. */
 
 import { votersOf } from '@gaios/core';
-import type { AttemptOptions, Reply } from '@gaios/machine/caller';
-import { commandReply, invalid } from '@gaios/machine/internal';
+import { commandReply, invalid, type AttemptOptions, type Reply } from '@gaios/handles/internal';
 import { GaiosError, NO_BYTES, type SlotPage, type StateMachine } from '@gaios/sm-base';
 import { isThrownByMachine, SLOTS_SM_ID, versionOf } from '@gaios/sm-base/internal';
 import {

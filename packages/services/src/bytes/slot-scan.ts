@@ -1,8 +1,7 @@
 /** The group's side of a scan: it runs the query of a read for further slots that it owns (machine, `slot-scan.ts`). */
 
 import { encodeValue } from '@gaios/codec';
-import type { Reply } from '@gaios/machine/caller';
-import { invalid } from '@gaios/machine/internal';
+import { invalid, type Reply } from '@gaios/handles/internal';
 import type { SlotPlace, StateMachine } from '@gaios/sm-base';
 import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
 import { initialRow, keyGroupsOf, type ServedGroup, type TimeLeft } from '@gaios/engine/internal';

@@ -1,7 +1,6 @@
 /** Looks at the slots of all groups: their owners, the groups' load, and what a repair or a partial restore has torn apart. */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
-import { invalid } from '@gaios/machine/internal';
+import { invalid, type AttemptOptions } from '@gaios/handles/internal';
 import type { Timer } from '@gaios/sm-base';
 import { CONFLICT_ADVICE, SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
 import { conflictLines, initialRow, ownersOf, sleep, slotConflicts, timeLeft } from '@gaios/engine/internal';

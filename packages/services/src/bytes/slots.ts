@@ -1,6 +1,6 @@
 /** All that a node does for slots that move between groups (docs/internals/slots.md). `Node` documents the calls. */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { isOpenRow, type GroupsApi } from '@gaios/engine/internal';
 import type { MachinesStatus } from '../api/service-types.ts';
 import type { SlotMove, SpreadOptions } from '../api/slot-types.ts';

@@ -1,7 +1,7 @@
 /** The names by which HTTP and the `gaios` command address machines: `static smName` (docs/clients.md, "Names"). */
 
 import type { Definition, MachineReplica } from '@gaios/machine';
-import { invalid } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 
 /** It begins with a letter, so that it is never taken for an smId, and needs no escapes in a URL or a shell. */
 const NAME = /^[A-Za-z][\w-]{0,63}$/;

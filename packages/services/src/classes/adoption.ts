@@ -4,7 +4,7 @@
  */
 
 import type { Definition, MachineStatus, VersionRecord } from '@gaios/machine';
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import type { SwitchTrial } from '@gaios/machine/internal';
 import type { Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
 import { OWN_WORK, type Called, type Upgrader } from '../machines/upgrader.ts';

@@ -6,7 +6,7 @@
 
 import { votersOf } from '@gaios/core';
 import { type Definition, type MachineStatus, type PendingUpgrade } from '@gaios/machine';
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { changedKeys, entryVersionOf, REVISION, revisionOf, SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';

@@ -1,6 +1,6 @@
 /** The node's side of one client's connection (proto/schema/client.proto). It knows no WebSocket, so the simulator runs it. */
 
-import type { MachineRequest } from '@gaios/machine/caller';
+import type { MachineRequest } from '@gaios/handles/internal';
 import {
   answerToWire,
   decodeClientFrame,

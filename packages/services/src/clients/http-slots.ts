@@ -1,7 +1,16 @@
 /** Lets calls over HTTP follow their slots. Their callers keep no routes, so the node does. */
 
-import { Signals, type AttemptOptions, type MachineService, type SlotLocation } from '@gaios/machine/caller';
-import { Call, isOfGroup, isTransient, SILENT_MS, SlotRoutes } from '@gaios/machine/internal';
+import {
+  Call,
+  isOfGroup,
+  isTransient,
+  Signals,
+  SILENT_MS,
+  SlotRoutes,
+  type AttemptOptions,
+  type MachineService,
+  type SlotLocation,
+} from '@gaios/handles/internal';
 import { GaiosError, type Clock, type SlotPlace } from '@gaios/sm-base';
 import type { HttpTarget } from './http-target.ts';
 

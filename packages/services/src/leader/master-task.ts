@@ -1,7 +1,7 @@
 /** Runs a task of `node.whileMaster` in one group: once for each mastership, and never twice at the same time. */
 
 import type { ServedGroup, NodeContext } from '@gaios/engine/internal';
-import { invalid } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import type { Clock } from '@gaios/sm-base';
 import type { MasterTask } from '../api/machine-types.ts';
 import { Mastership } from './mastership.ts';

@@ -1,7 +1,7 @@
 /** The tasks of `node.whileMaster`. A task outlasts the replica of its group, which may leave this node and come back. */
 
 import type { GroupInfo, ServedGroup, ServicesContext } from '@gaios/engine/internal';
-import { invalid } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { MasterTask } from '../api/machine-types.ts';
 import { MasterTaskRunner, type RegisteredTask } from './master-task.ts';

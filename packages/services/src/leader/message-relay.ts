@@ -13,7 +13,7 @@ import {
   waitingIn,
 } from '@gaios/machine';
 import type { Channel, ChannelStep, MachineStatus, Message, Store } from '@gaios/machine';
-import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
+import type { AttemptOptions, MachineTarget } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { delay, type Due } from '@gaios/engine/internal';
 import type { LocalMachine } from '../machines/local-machine.ts';

@@ -1,6 +1,6 @@
 /** How the relays of a node reach the groups to which they take messages, and what it knows of their incarnations. */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import type { Router } from '../machines/router.ts';
 import type { Locator } from '../machines/locator.ts';
 import type { NodeAnswer, NodeKind, NodeRequest, NodeService } from '../machines/requests.ts';

@@ -5,7 +5,7 @@
 
 import { votersOf } from '@gaios/core';
 import { firstDuration } from '@gaios/machine';
-import { resultOf } from '@gaios/machine/caller';
+import { resultOf } from '@gaios/handles/internal';
 import { delay, type Due } from '@gaios/engine/internal';
 import type { LocalMachine } from '../machines/local-machine.ts';
 

@@ -6,8 +6,14 @@
 
 import { decodeValue } from '@gaios/codec';
 import type { Definition, ViewQuery } from '@gaios/machine';
-import { waitMsOf } from '@gaios/machine/caller';
-import type { AttemptOptions, Caller, LiveAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
+import {
+  waitMsOf,
+  type AttemptOptions,
+  type Caller,
+  type LiveAnswer,
+  type MachineRequest,
+  type Reply,
+} from '@gaios/handles/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { timeLeft, type Due } from '@gaios/engine/internal';
 import type { ViewCall, Views } from '../machines/views/views.ts';

@@ -1,7 +1,7 @@
 /** One request of a live view's watcher, from its read barrier to its answer. */
 
 import type { Definition, ViewQuery } from '@gaios/machine';
-import type { LiveAnswer } from '@gaios/machine/caller';
+import type { LiveAnswer } from '@gaios/handles/internal';
 import type { Due } from '@gaios/engine/internal';
 import { LANES, type FairQueue, type Job, type Lane } from '../machines/views/fair-queue.ts';
 import type { HintedView } from './hints.ts';

@@ -1,6 +1,6 @@
 /** The latest results of the live views of one machine. Nothing depends on them: without one, the view runs again. */
 
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import type { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
 import { digest } from '../machines/views/live.ts';

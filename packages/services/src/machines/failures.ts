@@ -1,7 +1,7 @@
 /** Hears of the handlers of one machine that fail. It logs and counts them, and keeps the cause for the caller. */
 
 import type { Failure, HandlerFailures } from '@gaios/machine';
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import type { Warning } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';

@@ -1,10 +1,10 @@
 /**
  * Requests of handles, their answers and their errors as the bodies of messages between nodes. Clients use another form;
- * packages/machine/src/protocol/service.ts says why.
+ * packages/handles/src/protocol/service.ts says why.
  */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import { isKeyed, needsBound } from '@gaios/machine/caller';
+import { isKeyed, needsBound } from '@gaios/handles/internal';
 import { FORWARDED_ANSWER_BYTES_MAX, FORWARDED_REQUEST_BYTES_MAX } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';

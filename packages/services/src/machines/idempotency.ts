@@ -1,7 +1,7 @@
 /** What a node does for a command with an idempotency key before it is in the log. */
 
 import { answerTo, fingerprintOfCall, type Idempotency } from '@gaios/machine';
-import { whyNoIdempotencyKey, type MachineRequest, type Reply } from '@gaios/machine/caller';
+import { whyNoIdempotencyKey, type MachineRequest, type Reply } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { andThen, notExecuted, timeLeft } from '@gaios/engine/internal';
 import type { LocalMachine } from './local-machine.ts';

@@ -4,7 +4,7 @@
  */
 
 import { isNew, type Definition } from '@gaios/machine';
-import { resultOf, type AttemptOptions } from '@gaios/machine/caller';
+import { resultOf, type AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { GROUP_COUNT_MAX } from '@gaios/engine/internal';
 import { LACKS_CLASS, type LocalMachine } from './local-machine.ts';

@@ -1,7 +1,6 @@
 /** The node's side of reads from nearby (packages/services/README.md, "Reads from nearby"). */
 
-import type { AttemptOptions, Reply } from '@gaios/machine/caller';
-import { invalid } from '@gaios/machine/internal';
+import { invalid, type AttemptOptions, type Reply } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { bounded, session, type ReadOptions, type ServedGroup, type TimeLeft } from '@gaios/engine/internal';
 import type { CallRequest, NodeKind, NodeRequest } from './requests.ts';

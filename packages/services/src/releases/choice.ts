@@ -4,7 +4,7 @@
  */
 
 import { encodeState } from '@gaios/codec';
-import type { MachineTarget } from '@gaios/machine/caller';
+import type { MachineTarget } from '@gaios/handles/internal';
 import { highestCost } from '@gaios/machine/internal';
 import type { ServedGroup } from '@gaios/engine/internal';
 import type { ReleaseWait } from '../api/release-types.ts';

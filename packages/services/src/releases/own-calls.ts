@@ -4,7 +4,7 @@
  * The calls never wait for a deployment on other nodes, or for an operator.
  */
 
-import type { AttemptOptions, MachineService } from '@gaios/machine/caller';
+import type { AttemptOptions, MachineService } from '@gaios/handles/internal';
 import { limited, notExecuted, sleep, timeLeft } from '@gaios/engine/internal';
 import { readRegistry, type ChoiceParts } from './choice.ts';
 

@@ -1,7 +1,7 @@
 /** Asks the running processes of other nodes which release they have. Only hashes travel this way, and never code. */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { MachineTarget } from '@gaios/machine/caller';
+import type { MachineTarget } from '@gaios/handles/internal';
 import type { PeerAsker } from '../machines/trials/all-groups.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import type { PeerHandler } from '../machines/requests.ts';

@@ -1,7 +1,7 @@
 /** Tries a node's own release in all groups of the cluster, and judges the results. */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { MachineTarget } from '@gaios/machine/caller';
+import type { MachineTarget } from '@gaios/handles/internal';
 import type { ReleaseWait } from '../api/release-types.ts';
 import type { AllGroups } from '../machines/trials/all-groups.ts';
 import type { Asking, TrialRequests } from '../machines/trials/trial-requests.ts';

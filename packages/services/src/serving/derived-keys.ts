@@ -3,8 +3,14 @@
 import { createHash } from 'node:crypto';
 import { decodeValue } from '@gaios/codec';
 import { answerTo, type Definition, type Idempotency } from '@gaios/machine';
-import { groupOfKey, type AttemptOptions, type MachineRequest, type Routed } from '@gaios/machine/caller';
-import { derivedKey, haveKeysJustChanged, haveOtherKeys, shortKey } from '@gaios/machine/internal';
+import {
+  groupOfKey,
+  shortKey,
+  type AttemptOptions,
+  type MachineRequest,
+  type Routed,
+} from '@gaios/handles/internal';
+import { derivedKey, haveKeysJustChanged, haveOtherKeys } from '@gaios/machine/internal';
 import type { KeyedCall } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES } from '@gaios/sm-base';
 import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';

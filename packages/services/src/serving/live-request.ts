@@ -1,6 +1,6 @@
 /** Checks the request of a live view as that of any view. */
 
-import type { LiveAnswer } from '@gaios/machine/caller';
+import type { LiveAnswer } from '@gaios/handles/internal';
 import { timeLeft } from '@gaios/engine/internal';
 import { checkCallInTime } from './calls.ts';
 import type { MachineEndpoint } from './endpoint.ts';

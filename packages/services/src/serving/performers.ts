@@ -2,7 +2,7 @@
 
 import { TIMEOUT_MAX_MS } from '@gaios/engine/internal';
 import { smIdOf } from '@gaios/machine';
-import { invalid } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import { printable } from '@gaios/sm-base';
 import type { Performer, PerformerExport, PerformOptions } from '../api/machine-types.ts';
 import type { Registration } from '../leader/effect-runner.ts';

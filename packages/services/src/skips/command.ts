@@ -5,7 +5,8 @@
 
 import { mayVote, quorumSystem } from '@gaios/core';
 import { reasonOf, type ServedGroup } from '@gaios/engine/internal';
-import { comparePositions, invalid, type Position } from '@gaios/machine/internal';
+import { comparePositions, type Position } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { isCount } from '@gaios/sm-base/internal';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../api/skip-types.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { replicaOf } from '@gaios/machine';
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { SMCtx, type StateMachine } from '@gaios/sm-base';
 import { Node, type PerformerExport } from '../../../node/src/index.ts';
 import { nodeLoader } from '../../../node/src/release-loader.ts';

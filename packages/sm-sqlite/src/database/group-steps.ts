@@ -5,7 +5,8 @@
  */
 
 import type Database from 'better-sqlite3';
-import { featuresOf, invalid } from '@gaios/machine/internal';
+import { featuresOf } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { stepsOfVersion, stepsUnder, type DeclaredSteps, type StepHashes } from '@gaios/sm-base/internal';
 

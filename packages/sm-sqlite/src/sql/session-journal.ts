@@ -9,7 +9,7 @@ import zlib from 'node:zlib';
 import { decodeState } from '@gaios/codec';
 import { encodeOwn } from '@gaios/codec/internal';
 import type { StoredSession } from '@gaios/machine';
-import type { Reply, ReplyStatus } from '@gaios/machine/caller';
+import type { Reply, ReplyStatus } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 /** A rule of execution. It holds several hundred commands, whose sessions take a few milliseconds to write to the tables. */

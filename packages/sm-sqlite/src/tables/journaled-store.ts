@@ -4,7 +4,7 @@
  */
 
 import type { StoredSession } from '@gaios/machine';
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 
 import { JOURNAL_BYTES, SessionJournal } from '../sql/session-journal.ts';
 import { SqliteStore } from './sqlite-store.ts';

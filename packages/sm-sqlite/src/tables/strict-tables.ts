@@ -3,7 +3,6 @@
 import { fingerprintOf, type Transaction, type UserState } from '@gaios/machine';
 import {
   featuresOf,
-  invalid,
   noteQuery,
   SQL_REVISION,
   type ClassState,
@@ -14,6 +13,7 @@ import {
   type Warning,
   type WriteHash,
 } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';

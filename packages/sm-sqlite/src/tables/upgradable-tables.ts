@@ -1,7 +1,8 @@
 /** Adds to a strict machine's database what a class outside a release needs: upgrades from `static previous` (docs/without-releases.md). */
 
 import { replicaOf, STRICT, type UserState } from '@gaios/machine';
-import { invalid, type Warning } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
+import type { Warning } from '@gaios/machine/internal';
 
 import type { MachineDatabase, Migration } from '../base/machine-database.ts';
 import { fieldsOf, recordOf } from './step-record.ts';

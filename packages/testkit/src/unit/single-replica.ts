@@ -2,7 +2,7 @@
 
 import { encodeEntry, firstDuration, replicaOf } from '@gaios/machine';
 import type { Definition, Entry, Failure, MachineReplica, Store } from '@gaios/machine';
-import { resultOf, type MachineTarget, type Reply } from '@gaios/machine/caller';
+import { resultOf, type MachineTarget, type Reply } from '@gaios/handles/internal';
 import { NO_OBSERVER, REVISION, setTestClock, withTestClock, type Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { SeededRandom } from '../ports/seeded-random.ts';

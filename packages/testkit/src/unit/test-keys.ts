@@ -3,9 +3,15 @@
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { ClientTable } from '@gaios/core';
 import { checkValue, isKeyedMachine, keyGroupsOf, systemClock } from '@gaios/engine/internal';
-import { CallError, slotOfKey } from '@gaios/machine/caller';
-import type { KeyedHandle, LiveOptions, StateMachineHandle } from '@gaios/machine/caller';
-import { invalid, keyedHandle } from '@gaios/machine/internal';
+import {
+  CallError,
+  invalid,
+  keyedHandle,
+  slotOfKey,
+  type KeyedHandle,
+  type LiveOptions,
+  type StateMachineHandle,
+} from '@gaios/handles/internal';
 import { checkRequestId, GaiosError } from '@gaios/sm-base';
 import type { ExecuteContext, KeyedTypes, RequestId, StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';

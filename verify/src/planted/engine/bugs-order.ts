@@ -2,7 +2,7 @@
 
 import { FIRST_LEDGER, ON_BYTES, SECOND_LEDGER } from '../../order/machines.ts';
 import type { OrderPlan } from '../../order/workload.ts';
-import { bug, engine, machine, probe, services, type ByOrder } from '../bug.ts';
+import { bug, engine, handles, probe, services, type ByOrder } from '../bug.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
 const LEAVING = { timeoutMs: 60_000, leavesAfterMs: 100 };
@@ -36,7 +36,7 @@ export const orderBugs = {
     'a view does not wait for a command that has ended with unknown',
     cutOff,
     {
-      file: machine('handle/stub'),
+      file: handles('stub'),
       find: 'order.hasDoubts && isLinearizable(call)',
       replace: 'order.hasDoubts && !isLinearizable(call)',
     },
@@ -46,7 +46,7 @@ export const orderBugs = {
     'a command does not wait for one that has ended with unknown',
     probe('commandAfterLostCancellation'),
     {
-      file: machine('handle/sessions/caller-order'),
+      file: handles('sessions/caller-order'),
       find: 'this.hasDoubts && this.#waitsFor(call, this.#doubtsBefore(sender))',
       replace: 'false',
     },
@@ -55,7 +55,7 @@ export const orderBugs = {
     'order',
     'a command that is called right after `abort()` does not wait for the cancelled ones',
     probe('commandAfterLostCancellation'),
-    { file: machine('handle/call'), find: 'this.isOver || this.number === 0', replace: 'this.number >= 0' },
+    { file: handles('call'), find: 'this.isOver || this.number === 0', replace: 'this.number >= 0' },
   ),
   'unsent-cancellation-leaves-gap': bug(
     'order',
@@ -67,7 +67,7 @@ export const orderBugs = {
     'order',
     'a command is sent again before those that wait behind a cancelled command of another machine',
     probe('cancellationBeforeSending'),
-    { file: machine('handle/sessions/session'), find: "known?.code === 'ABORTED' &&", replace: 'false &&' },
+    { file: handles('sessions/session'), find: "known?.code === 'ABORTED' &&", replace: 'false &&' },
   ),
   'cancellable-caller-shares-entries': bug(
     'order',
@@ -90,7 +90,7 @@ export const orderBugs = {
     'a handle gives up a session without closing it',
     probe('commandAfterLostCancellation'),
     {
-      file: machine('handle/sessions/session'),
+      file: handles('sessions/session'),
       find: "return this.#service.request({ kind: 'close', ...this.#target, session }, options);",
       replace: 'return Promise.resolve();',
     },
@@ -146,7 +146,7 @@ export const orderBugs = {
     'a command overtakes one that waits in the handle of another machine',
     order({ ...twoLedgers, rivals: 0, roundTripMs: 100 }),
     {
-      file: machine('handle/sessions/caller-order'),
+      file: handles('sessions/caller-order'),
       find: 'other.firstUnsent < call.position',
       replace: 'false',
     },

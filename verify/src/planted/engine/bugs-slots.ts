@@ -1,6 +1,6 @@
 /** Planted bugs in the moves of slots (verify/README.md, "Slots"). */
 
-import { bug, engine, machine, probe, services, type BySlots, type PlantedBug } from '../bug.ts';
+import { bug, engine, handles, probe, services, type BySlots, type PlantedBug } from '../bug.ts';
 
 const busy = {
   voters: 3,
@@ -137,7 +137,7 @@ export const slotBugs = {
     'a handle sends a value that may have run to the next owner of its slot',
     probe('valueInDoubt'),
     {
-      file: machine('handle/call'),
+      file: handles('call'),
       find: 'if (this.isUnaccounted || isUnderWay ||',
       replace: 'if (isUnderWay ||',
     },
@@ -157,7 +157,7 @@ export const slotBugs = {
     'a handle keeps a place of the lost history, since that has a higher epoch',
     probe('restoredSlots'),
     {
-      file: machine('handle/slots/slot-routes'),
+      file: handles('slots/slot-routes'),
       find: '(found && this.#places.set(id, found), found)',
       replace:
         '(found && found.epoch >= (this.#places.get(id)?.epoch ?? 0) && this.#places.set(id, found), found)',

@@ -3,7 +3,7 @@
 import { decodeState, encodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { SnapshotContents } from '../snapshot.ts';
-import { invalid } from '../../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import { versionOf } from '../../replica/members.ts';
 import { copyState } from '../../transaction/state-transaction.ts';
 

@@ -1,7 +1,7 @@
 /** `/machine/find`: a machine by its name, and the groups to ask for its data, whichever nodes run them. */
 
 import { decodeValue } from '@gaios/codec';
-import { groupOfKey, type AttemptOptions } from '@gaios/machine/caller';
+import { groupOfKey, type AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { GROUP_MAX } from '@gaios/engine/internal';
 import type { ListedMachine, NodeService } from '@gaios/services/internal';

@@ -1,6 +1,7 @@
 /** What the recipes need of a `Node` or a `Client`. */
 
-import type { AnyMachine, CleanUp, Handle, HandleOptions, Timing } from '@gaios/machine/caller';
+import type { AnyMachine, Handle } from '@gaios/machine/caller';
+import type { CleanUp, HandleOptions, Timing } from '@gaios/handles/internal';
 
 export interface Caller {
   machine<M extends AnyMachine>(smId: number, options?: HandleOptions): Handle<M>;

@@ -1,6 +1,6 @@
 /** What a client must still do before it closes: above all, give back what it has taken. */
 
-import type { MachineCallOptions, Timing } from '@gaios/machine/caller';
+import type { MachineCallOptions, Timing } from '@gaios/handles/internal';
 import { hasCode, ignore, isOutage } from './errors.ts';
 import { TIMEOUT_MAX_MS } from './options.ts';
 

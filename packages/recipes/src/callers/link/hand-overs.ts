@@ -1,6 +1,7 @@
 /** Tells waiting tickets what the machine hands to them. One watcher serves all of a client, and gets no event of others. */
 
-import type { Timing, WatchedEvent } from '@gaios/machine/caller';
+import type { Timing } from '@gaios/handles/internal';
+import type { WatchedEvent } from '@gaios/machine/caller';
 import { isGap, isOutage } from './errors.ts';
 
 export interface Addressed {

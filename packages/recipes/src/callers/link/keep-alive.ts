@@ -1,6 +1,6 @@
 /** Renews something that has a time to live, and knows by its own clock how long it can be sure of it. */
 
-import type { CallError, MachineCallOptions, Timing } from '@gaios/machine/caller';
+import type { CallError, MachineCallOptions, Timing } from '@gaios/handles/internal';
 import { hasCode } from './errors.ts';
 import { TIMEOUT_MAX_MS } from './options.ts';
 

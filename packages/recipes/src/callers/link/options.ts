@@ -1,6 +1,6 @@
 /** Checks what the recipes are given, which in plain JavaScript may be anything. The machines check the values they get. */
 
-import type { CallError, MachineCallOptions } from '@gaios/machine/caller';
+import type { CallError, MachineCallOptions } from '@gaios/handles/internal';
 import { failure } from './errors.ts';
 
 /** A timer with a longer delay fires at once. */

@@ -1,6 +1,6 @@
 /** One claim, wait or key of this client, from its first command until it is given up (machines/leasing-machine.ts). */
 
-import { CallError, isRejection } from '@gaios/machine/caller';
+import { CallError, isRejection } from '@gaios/handles/internal';
 import type { Addressed, Addressee, HandOvers } from './hand-overs.ts';
 import type { Lease, Member } from './lease.ts';
 import type { Wait } from './wait.ts';

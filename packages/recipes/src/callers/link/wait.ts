@@ -1,6 +1,6 @@
 /** A wait for a lock or a job, which a timeout, a signal or the closing of the client can end at any step. */
 
-import type { CallError, Timing } from '@gaios/machine/caller';
+import type { CallError, Timing } from '@gaios/handles/internal';
 import { failure, isOutage } from './errors.ts';
 
 export interface WaitOptions {

@@ -1,7 +1,6 @@
 /** How much the machine of a recipe holds. The limits decide what commands do, so they are part of its state. */
 
-import { reject } from '@gaios/machine/caller';
-import { asResult } from '@gaios/machine/internal';
+import { asResult, reject } from '@gaios/handles/internal';
 import { integer, optional } from './schemas.ts';
 
 export interface Usage {

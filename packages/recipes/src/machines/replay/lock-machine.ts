@@ -1,7 +1,7 @@
 /** Version 1, which never changes. Locks by name. Each has a line of claims in order of arrival, and the first claim holds it. */
 
 import { Machine } from '@gaios/machine/internal';
-import { reject } from '@gaios/machine/caller';
+import { reject } from '@gaios/handles/internal';
 import { LOCK_SM_ID } from '../../shared/ids.ts';
 import { reserve } from './capacity.ts';
 import { data, duration, object, sizeOf, text, token as tokenField } from '../parts/schemas.ts';

@@ -1,7 +1,7 @@
 /** Version 1, which never changes. A map from strings to values, with versions, times to live, and its keys in order. */
 
 import { Machine } from '@gaios/machine/internal';
-import { reject } from '@gaios/machine/caller';
+import { reject } from '@gaios/handles/internal';
 import { MAP_SM_ID } from '../../shared/ids.ts';
 import { reserve } from './capacity.ts';
 import { data, DATA_BYTES_MAX, duration, integer, object, optional, sizeOf, text } from '../parts/schemas.ts';

@@ -1,7 +1,8 @@
 /** Version 1, which never changes. Queues by name. A job is delayed, ready, taken or dead, and leaves only when it is finished or discarded. */
 
 import { Machine } from '@gaios/machine/internal';
-import { reject, type CommandContext } from '@gaios/machine/caller';
+import { reject } from '@gaios/handles/internal';
+import type { CommandContext } from '@gaios/machine/caller';
 import { QUEUE_SM_ID } from '../../shared/ids.ts';
 import { reserve } from './capacity.ts';
 import { data, DATA_BYTES_MAX, duration, integer, object, optional, sizeOf, text } from '../parts/schemas.ts';

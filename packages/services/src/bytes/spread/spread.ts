@@ -1,6 +1,6 @@
 /** Carries out a spread (docs/reference/slots.md, "Spread"). It keeps no state, so a call that is repeated goes on where the last has ended. */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { CONFLICT_ADVICE, SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
 import {

@@ -1,7 +1,6 @@
 /** Measures the size and the load of each slot, for a spread. Like `gaios top`, it costs nothing while nobody measures. */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
-import { isTransient } from '@gaios/machine/internal';
+import { isTransient, type AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError, type Clock, type SlotPage, type SlotPlace } from '@gaios/sm-base';
 import { sleep, timeLeft, type ServedGroup } from '@gaios/engine/internal';
 import type { MachinesContext } from '../../machines/context.ts';

@@ -1,6 +1,6 @@
 /** A repeat of a command that has run needs no room. So it gets its recorded reply even while the disk is full. */
 
-import type { AttemptOptions, Reply } from '@gaios/machine/caller';
+import type { AttemptOptions, Reply } from '@gaios/handles/internal';
 import type { GaiosError } from '@gaios/sm-base';
 
 /** Rejects with `refusal`, unless `find` has a reply. `find` gets half of the time, so that the refusal reaches its caller. */

@@ -4,7 +4,7 @@
  * again. Between two machines, nothing would notice.
  */
 
-import type { Sequence } from '@gaios/machine/caller';
+import type { Sequence } from '@gaios/handles/internal';
 import type { CallRequest } from '../requests.ts';
 import { laneIdOf } from './lanes.ts';
 

@@ -2,7 +2,7 @@
 
 import { classNameOf } from '@gaios/engine/internal';
 import type { StateMachine } from '@gaios/sm-base';
-import { shortKey } from '@gaios/machine/internal';
+import { shortKey } from '@gaios/handles/internal';
 import { subjectOf } from './handler-times.ts';
 import type { LoadMeter } from './load-meter.ts';
 import type { NodeRequest } from '../requests.ts';

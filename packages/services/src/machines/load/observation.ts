@@ -1,7 +1,6 @@
 /** What all machines of a node share to show their load: the meter, the tracer, and the log of slow handlers. */
 
-import type { Reply } from '@gaios/machine/caller';
-import { Tracer } from '@gaios/machine/internal';
+import { Tracer, type Reply } from '@gaios/handles/internal';
 import type { Timeline } from '@gaios/engine/internal';
 import type { MachinesContext } from '../context.ts';
 import { LoadMeter } from './load-meter.ts';

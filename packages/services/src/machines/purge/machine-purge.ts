@@ -1,7 +1,7 @@
 /** What a node does for one machine in a purge (packages/operations/README.md, "Purges"). */
 
 import { allChannels, isNew } from '@gaios/machine';
-import { resultOf } from '@gaios/machine/caller';
+import { resultOf } from '@gaios/handles/internal';
 import { featuresOf, revisionOf } from '@gaios/machine/internal';
 import { GaiosError, type Slices } from '@gaios/sm-base';
 import type { TimeLeft } from '@gaios/engine/internal';

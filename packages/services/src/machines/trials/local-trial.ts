@@ -2,7 +2,7 @@
 
 import { votersOf } from '@gaios/core';
 import { sleep, type ServedGroup } from '@gaios/engine/internal';
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { measureCost, type MigrationCost, type Release, type SwitchTrial } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { LocalMachine } from '../local-machine.ts';

@@ -3,7 +3,7 @@
  * finds such a marker knows that an earlier process has ended in that trial.
  */
 
-import type { MachineTarget } from '@gaios/machine/caller';
+import type { MachineTarget } from '@gaios/handles/internal';
 import type { FileSystem } from '@gaios/sm-base';
 
 /** Undefined for a node without files. */

@@ -4,7 +4,7 @@
  * They are not in the log, because a release that has failed must not close the way back to an earlier Gaios.
  */
 
-import type { MachineTarget } from '@gaios/machine/caller';
+import type { MachineTarget } from '@gaios/handles/internal';
 import { fieldsOf, type Fields } from '@gaios/sm-base/internal';
 import type { MachinesContext } from '../context.ts';
 import type { PeerHandler } from '../requests.ts';

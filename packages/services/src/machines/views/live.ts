@@ -1,7 +1,7 @@
 /** What the live views of typed machines and the live queries of machines on bytes share, besides their kind of queue. */
 
 import { createHash } from 'node:crypto';
-import { FEED_ARGUMENT_BYTES_MAX } from '@gaios/machine/caller';
+import { FEED_ARGUMENT_BYTES_MAX } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 /** @throws GaiosError VALUE_TOO_LARGE */

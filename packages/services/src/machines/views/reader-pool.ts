@@ -3,7 +3,7 @@
  * stops a statement of SQLite, so a reader is killed whenever its job has to end early.
  */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import type { SharedFile } from '@gaios/machine/internal';
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { tooLate } from '@gaios/sm-base/internal';

@@ -1,7 +1,7 @@
 /** A view as the job of a reader, and its answer. */
 
 import type { MachineReplica, ViewQuery } from '@gaios/machine';
-import type { Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/handles/internal';
 import { NO_OBSERVER } from '@gaios/machine/internal';
 import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';

@@ -1,7 +1,7 @@
 /** Answers the request `inspect`, by which an operator looks at the data of a machine (docs/data.md). */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { timeLeft } from '@gaios/engine/internal';
 import type { MachineEndpoint } from '../endpoint.ts';

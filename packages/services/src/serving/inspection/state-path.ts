@@ -4,7 +4,7 @@
  */
 
 import { types } from 'node:util';
-import { invalid } from '@gaios/machine/internal';
+import { invalid } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 export interface Step {

@@ -4,8 +4,16 @@
  */
 
 import { PAGE_BYTES_MAX, PAGE_EVENTS_MAX } from '@gaios/machine';
-import { EVENTS_WAIT_MS, FEED_ARGUMENT_BYTES_MAX, formatCursor, parseCursor } from '@gaios/machine/caller';
-import type { AttemptOptions, Cursor, EventPage, MachineRequest } from '@gaios/machine/caller';
+import {
+  EVENTS_WAIT_MS,
+  FEED_ARGUMENT_BYTES_MAX,
+  formatCursor,
+  parseCursor,
+  type AttemptOptions,
+  type Cursor,
+  type EventPage,
+  type MachineRequest,
+} from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { timeLeft } from '@gaios/engine/internal';
 import { checkCallInTime } from '../calls.ts';

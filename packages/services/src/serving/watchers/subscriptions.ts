@@ -6,7 +6,7 @@
 
 import { decodeState } from '@gaios/codec';
 import { Feed, type Definition, type Failure, type Header, type Store } from '@gaios/machine';
-import { EVENTS_WAIT_MS } from '@gaios/machine/caller';
+import { EVENTS_WAIT_MS } from '@gaios/handles/internal';
 import type { Due } from '@gaios/engine/internal';
 import { FeedIndex } from './feed-index.ts';
 import type { LocalMachine } from '../../machines/local-machine.ts';

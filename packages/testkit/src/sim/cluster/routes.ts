@@ -2,7 +2,7 @@
 
 import { encodeValue } from '@gaios/codec';
 import { isKeyedMachine, keyGroupsOf } from '@gaios/engine/internal';
-import { groupOfKey, slotOfKey } from '@gaios/machine/caller';
+import { groupOfKey, slotOfKey } from '@gaios/handles/internal';
 import type { SlotPlace, StateMachine } from '@gaios/sm-base';
 import { violated } from '../checkers/violation.ts';
 import type { KeyedProposal, WorkloadOperation } from '../workload/workload.ts';

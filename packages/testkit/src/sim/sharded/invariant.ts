@@ -3,7 +3,7 @@
  * what the log up to its instance makes. So a backup is restored by executing the logs on new objects.
  */
 
-import { groupOfKey, slotOfKey } from '@gaios/machine/caller';
+import { groupOfKey, slotOfKey } from '@gaios/handles/internal';
 import { SimViolation, violated } from '../checkers/violation.ts';
 import type { Routes } from '../cluster/routes.ts';
 import type { AllGroups, Workload } from '../workload/workload.ts';

@@ -1,6 +1,6 @@
 /** What a run of a user's `StateMachine`s does for a service on several groups: backups, moves, and the checks of both. */
 
-import { slotOfKey } from '@gaios/machine/caller';
+import { slotOfKey } from '@gaios/handles/internal';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '../../ports/seeded-random.ts';
 import type { PlannedOperation } from '../cluster/clients.ts';

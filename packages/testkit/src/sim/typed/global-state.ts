@@ -9,7 +9,8 @@
 import { decodeState } from '@gaios/codec';
 import { busyChannels, decodeEntry, listDeadLetters, replicaOf, waitingIn } from '@gaios/machine';
 import type { MachineReplica, Receipt, Store } from '@gaios/machine';
-import { resultOf, type MessageOutcome, type Reply } from '@gaios/machine/caller';
+import { resultOf, type Reply } from '@gaios/handles/internal';
+import type { MessageOutcome } from '@gaios/machine/caller';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { ExecutedOperation } from '../checkers/operations.ts';
 import { violated } from '../checkers/violation.ts';

@@ -1,15 +1,16 @@
-/**
- * Stands in for the machine of one group: learns its names, and passes each call to the session or to a view. The handles
- * without a key have a stub of their own, which passes each call and watcher to the stub of its group.
- */
+/** Stands in for the machine of one group: learns its names, and passes each call to the session or sends it by itself. */
 
 import { hasConditions } from '@gaios/sm-base/internal';
 import { encodePooled, encodeValue } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
-import type { AttemptOptions, EventPage, MachineService, MachineTarget } from '../protocol/service.ts';
-import type { MachineRequest, MemberDescription } from '../protocol/service.ts';
-import { FEED_ARGUMENT_BYTES_MAX } from '../protocol/service.ts';
-import { isSilence, needsBound, notRepeated } from '../protocol/silences.ts';
+import type {
+  AttemptOptions,
+  MachineRequest,
+  MachineService,
+  MachineTarget,
+  MemberDescription,
+} from './protocol/service.ts';
+import { isSilence, needsBound, notRepeated } from './protocol/silences.ts';
 import { AdmissionQueue } from './admission-queue.ts';
 import { CallQueue } from './call-queue.ts';
 import { backoffMs, Call, type CallerClock } from './call.ts';
@@ -19,29 +20,17 @@ import type { GroupCounts } from './group-counts.ts';
 import { LiveWatcher, type FindSource, type LiveSource } from './live-watcher.ts';
 import { encodeLiveArgument, type LiveView } from './live.ts';
 import { conditionsOf, withOwnOptions } from './conditions.ts';
-import {
-  checkWatchOptions,
-  hasOptionsShape,
-  whyMisplaced,
-  whyNoCallOptions,
-  type Binding,
-  type CallKind,
-} from './options.ts';
+import { hasOptionsShape, whyMisplaced, whyNoCallOptions, type Binding, type CallKind } from './options.ts';
 import { WatchingCallers } from './own-commands.ts';
-import { routeRequest, Routing } from './routing.ts';
 import type { Seen } from './seen.ts';
 import { Session } from './sessions/session.ts';
-import { SharedPolls } from './shared-polls.ts';
 import type { Signals } from './signals.ts';
-import type { HandleProposeOptions, MachineCallOptions, ViewOptions, WatchOptions } from './types.ts';
-import { Watcher, type WatcherParts } from './watcher.ts';
+import type { HandleProposeOptions, MachineCallOptions, ViewOptions } from './types.ts';
 
 export interface StubParts {
   readonly service: MachineService;
   readonly clock: CallerClock;
   readonly target: MachineTarget;
-  /** Only for the handles without a key. Their `target` is in group 0. */
-  readonly stubIn: ((groupIdx: number) => Stub) | undefined;
   readonly signals: Signals;
   readonly seen: Seen;
   readonly timeoutMs: () => number;
@@ -62,7 +51,7 @@ export interface StubParts {
 }
 
 /** A call whose member is not known yet. Until then, its first parameter may be the argument or the options. */
-class NamedCall extends Call {
+export class NamedCall extends Call {
   binding!: Binding;
   /** How many watchers were made before it. */
   watchersBefore = 0;
@@ -75,49 +64,22 @@ class NamedCall extends Call {
 }
 
 /** The node encodes the argument again, and so decides whether its machine takes a `Date`. */
-const ARGUMENT = { name: 'argument', exact: true };
+export const ARGUMENT = { name: 'argument', exact: true };
 const NO_ARGUMENT = encodeValue(undefined);
 const ON_BYTES = { command: 'propose', view: 'read' } as const satisfies Record<string, CallKind>;
 
-/** What a watcher asks for, apart from its cursor. */
-interface Watched {
-  readonly request: Omit<MachineRequest<'events'>, 'after'> | Omit<MachineRequest<'feed'>, 'after'>;
-  /** The same for watchers that get the same events. */
-  readonly id: string;
-}
-
-const watchedBy = (
-  { target, isOfNode }: StubParts,
-  { caller }: Binding,
-  name: string | undefined,
-  value: unknown,
-): Watched => {
-  if (name === undefined)
-    return {
-      request: { kind: 'events', ...target, caller, isOfNode: isOfNode && caller === undefined },
-      id: `${caller === undefined}`,
-    };
-  const argument = encodeValue(value, { ...ARGUMENT, bytesMax: FEED_ARGUMENT_BYTES_MAX });
-  return {
-    request: { kind: 'feed', ...target, name, argument, caller },
-    id: `${argument.join()} ${caller?.join()} ${name}`,
-  };
-};
-
-/** Where a watcher of a slot begins. */
-export type FindSlot = (name: string, argument: Uint8Array) => FindSource;
+/** Tells a live watcher which group to ask, if that may be another than the stub's. */
+export type FindGroup = (name: string, argument: Uint8Array) => FindSource;
 
 export class Stub {
   readonly #parts: StubParts;
   readonly #session: Session;
-  readonly #routing: Routing<NamedCall> | undefined;
   readonly #queue: CallQueue<NamedCall>;
   #members: ReadonlyMap<string, MemberDescription> | undefined;
   #isDescribing = false;
   #isConfirming = false;
   /** By member, since a quick view does not wait for one that runs in a reader. */
   readonly #queues = new Map<string, AdmissionQueue>();
-  readonly #polls = new SharedPolls();
   readonly #watching: WatchingCallers;
   #watchersMade = 0;
   /** The numbers of the watchers that are fetching the present cursor. Later calls wait, so that these miss nothing. */
@@ -129,16 +91,6 @@ export class Stub {
     this.#queue = new CallQueue(parts.clock);
     this.#session = new Session(parts, this.#queue);
     this.#watching = new WatchingCallers(parts.clock);
-    const { service, clock, target, stubIn, refused } = parts;
-    this.#routing =
-      stubIn &&
-      new Routing({
-        service,
-        clock,
-        refused,
-        smId: target.smId,
-        pass: (call, kind, groupIdx) => stubIn(groupIdx).#take(call, kind),
-      });
   }
 
   call(
@@ -186,62 +138,11 @@ export class Stub {
   }
 
   /** @throws GaiosError INVALID_ARGUMENT, NOT_ENCODABLE, VALUE_TOO_LARGE */
-  watch(
-    binding: Binding,
-    feed: string | undefined,
-    options: WatchOptions & { readonly argument?: unknown } = {},
-  ): Watcher {
-    checkWatchOptions(options, feed !== undefined);
-    const watched = watchedBy(this.#parts, binding, feed, options.argument);
-    const { after, signal } = options;
-    const { clock, signals, stubIn } = this.#parts;
-    if (stubIn !== undefined && feed === undefined)
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        'each group has its own events, so watch() needs a handle with a key',
-      );
-    let release = after === undefined ? this.#holdCalls() : undefined;
-    let page: WatcherParts['page'] = (cursor, attempt) => this.#page(binding, watched, cursor, attempt);
-    if (stubIn !== undefined)
-      page = async (first, firstAttempt) => {
-        const request = watched.request as MachineRequest<'feed'>;
-        const stub = await this.#stubFor({ ...request, of: 'feed' }, firstAttempt);
-        const there = { id: watched.id, request: { ...request, ...stub.#parts.target } };
-        // From now on, only the calls for that group have to wait.
-        const releaseHere = release;
-        release &&= stub.#holdCalls();
-        releaseHere?.();
-        page = (cursor, attempt) => stub.#page(binding, there, cursor, attempt);
-        return page(first, firstAttempt);
-      };
-    const started = (): void => release?.();
-    return new Watcher({ clock, signals, page: (...asked) => page(...asked), after, signal, started });
-  }
-
-  /** Whether a node has named this member. */
-  knows(name: string): boolean {
-    return this.#members?.has(name) === true;
-  }
-
-  /** Whether `live(first, …)` calls a member of that name. Undefined if only a node can tell. */
-  isLiveMember(first: unknown): boolean | undefined {
-    const own = this.#members?.get('live');
-    if (own !== undefined) return own.kind !== 'feed';
-    if (typeof first !== 'string') return true;
-    return this.#members?.get(first)?.kind === 'view' ? false : undefined;
-  }
-
-  /** @throws GaiosError INVALID_ARGUMENT, NOT_ENCODABLE, VALUE_TOO_LARGE */
-  live(binding: Binding, name: string, value: unknown, findSlot?: FindSlot): LiveView {
-    const { clock, signals, stubIn } = this.#parts;
+  live(binding: Binding, name: string, value: unknown, findGroup?: FindGroup): LiveView {
+    const { clock, signals } = this.#parts;
     const { caller, groups } = binding;
     const argument = encodeLiveArgument(name, value);
-    const find = async (options: AttemptOptions): Promise<LiveSource> => {
-      const stub = await this.#stubFor({ of: 'view', name, argument, caller }, options);
-      return stub.liveSource(binding, name, argument);
-    };
-    const source =
-      findSlot?.(name, argument) ?? (stubIn === undefined ? this.liveSource(binding, name, argument) : find);
+    const source = findGroup?.(name, argument) ?? this.liveSource(binding, name, argument);
     return {
       machine: this,
       id: `${argument.join()} ${caller?.join()} ${groups} ${binding.slot} ${name}`,
@@ -253,14 +154,27 @@ export class Stub {
     this.#closed = error;
     this.#queue.failAll(error);
     for (const queue of this.#queues.values()) queue.failAll(error);
-    this.#routing?.close(error);
+    this.closeRouting(error);
     const closed = this.#session.close(error, timeoutMs);
     this.#parts.order.close(error);
     return closed;
   }
 
-  /** Later calls wait until the function that this returns is called. */
-  #holdCalls(): () => void {
+  /** The members of the machine, by name. Undefined until a node has named them. */
+  protected get members(): ReadonlyMap<string, MemberDescription> | undefined {
+    return this.#members;
+  }
+
+  /** Sends a checked call to its group. A subclass that must first find the group passes the call to `take` of that stub. */
+  protected route(call: NamedCall, kind: 'command' | 'view'): void {
+    this.#send(call, kind);
+  }
+
+  /** Fails the calls that `route` has not passed on. */
+  protected closeRouting(_error: GaiosError): void {}
+
+  /** Makes later calls wait until the function that this returns is called. */
+  protected holdCalls(): () => void {
     const number = this.#watchersMade++;
     this.#startingWatchers.add(number);
     return () => {
@@ -269,24 +183,12 @@ export class Stub {
     };
   }
 
-  /** Makes one attempt to find the group of a watcher. */
-  async #stubFor(
-    { of, name, argument, caller }: Pick<MachineRequest<'route'>, 'of' | 'name' | 'argument' | 'caller'>,
-    options: AttemptOptions,
-  ): Promise<Stub> {
-    const { service, target, stubIn } = this.#parts;
-    this.#checkOpen();
-    const request = routeRequest({ smId: target.smId, of, name, argument, caller });
-    const { groupIdx } = await service.request(request, options);
-    return (stubIn as NonNullable<typeof stubIn>)(groupIdx);
-  }
-
   liveSource(binding: Binding, name: string, argument: Uint8Array): LiveSource {
     const { service, target } = this.#parts;
     const { caller, place } = binding;
     return {
       ask: async (after, silences, options) => {
-        await this.#admit(binding, options);
+        await this.admit(binding, options);
         const request = { kind: 'live', name, argument, caller, place, after, silences, ...target } as const;
         const answer = await service.request(request, options);
         if (answer.reply !== undefined) this.#parts.seen.note(answer.position);
@@ -296,39 +198,20 @@ export class Stub {
     };
   }
 
-  async #page(
-    binding: Binding,
-    watched: Watched,
-    after: string | undefined,
-    options: AttemptOptions,
-  ): Promise<EventPage> {
-    const { service } = this.#parts;
-    await this.#admit(binding, options);
-    const request = async (attempt: AttemptOptions): Promise<EventPage> => {
-      const page = await service.request({ after, ...watched.request }, attempt);
-      if (page.events.length > 0) this.#parts.seen.note(page.position);
-      return page;
-    };
-    // The present cursor is not shared: one that was asked for earlier may lie in the past.
-    return after === undefined
-      ? request(options)
-      : this.#polls.join(`${after} ${watched.id}`, request, options);
-  }
-
-  /** Comes before each request of a watcher. */
-  #admit(binding: Binding, options: AttemptOptions): ReturnType<GroupCounts['confirm']> {
+  /** Checks, before each request of a watcher, that the stub is open and that the number of groups is right. */
+  protected admit(binding: Binding, options: AttemptOptions): ReturnType<GroupCounts['confirm']> {
     const { target, groupCounts } = this.#parts;
-    this.#checkOpen();
+    this.checkOpen();
     return groupCounts.confirm(target.smId, binding, options);
   }
 
-  #checkOpen(): void {
+  protected checkOpen(): void {
     const refusal = this.#closed ?? this.#parts.closed();
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Takes a call from the stub of the handles without a key. */
-  #take(call: NamedCall, kind: 'command' | 'view'): void {
+  /** Takes a call that another stub has checked and routed here. */
+  protected take(call: NamedCall, kind: 'command' | 'view'): void {
     this.#parts.order.place(call);
     if (this.#startingWatchers.size === 0 && this.#queue.first === undefined) return this.#send(call, kind);
     call.routedAs = kind;
@@ -416,8 +299,7 @@ export class Stub {
     if (misplaced !== undefined) call.fail(new GaiosError('INVALID_ARGUMENT', misplaced));
     else if (call.signal?.aborted === true) call.handleEvent();
     else if (hasWaited && call.leftMs <= 0) call.timeOut();
-    else if (this.#routing === undefined) this.#send(call, kind);
-    else this.#routing.add(call, kind);
+    else this.route(call, kind);
   }
 
   #send(call: NamedCall, kind: 'command' | 'view'): void {

@@ -4,7 +4,7 @@
  */
 
 import type { Consistency } from '@gaios/sm-base/internal';
-import type { LogPosition, Nearby } from '../protocol/service.ts';
+import type { LogPosition, Nearby } from './protocol/service.ts';
 
 export class Seen {
   /** Counts the answers that `#position` may not cover. A linearizable read that begins after them does. */

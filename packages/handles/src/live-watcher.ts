@@ -1,14 +1,15 @@
 /** Reads the results of a live view. It asks only while a `next` waits, so a slow reader gets the latest result. */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { AttemptOptions, LiveAnswer } from '../protocol/service.ts';
-import { isSilence, notRepeated } from '../protocol/silences.ts';
+import type { AttemptOptions, LiveAnswer } from './protocol/service.ts';
+import { isSilence, notRepeated } from './protocol/silences.ts';
 import { watcherBackoffMs, resultOf, resultOrThrown, type CallerClock } from './call.ts';
 import { CallError, isTransient, RejectionError } from './errors.ts';
 import type { WatchingCallers } from './own-commands.ts';
 import type { Signals } from './signals.ts';
 import type { LiveOptions } from './types.ts';
-import { barrierMs, isBeyondLimit } from './watcher.ts';
+import { barrierMs } from './call.ts';
+import { isBeyondLimit } from './errors.ts';
 
 /** So many results in a row may be overtaken by the watcher's own commands before it has these held back. */
 const OVERTAKEN_MAX = 2;

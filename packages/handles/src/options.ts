@@ -2,11 +2,10 @@
 
 import { printable, type SlotPlace } from '@gaios/sm-base';
 import { isConsistency, LEVELS_TEXT, SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
-import { encodeCaller } from '../protocol/callers.ts';
-import { parseCursor } from '../protocol/cursor.ts';
-import { invalid } from '../protocol/errors.ts';
-import { groupOfKey, GROUPS_MAX, shortKey, slotOfKey } from '../protocol/keys.ts';
-import { whyNoIdempotencyKey } from '../protocol/service.ts';
+import { encodeCaller } from './protocol/callers.ts';
+import { invalid } from './protocol/errors.ts';
+import { groupOfKey, GROUPS_MAX, shortKey, slotOfKey } from './protocol/keys.ts';
+import { whyNoIdempotencyKey } from './protocol/service.ts';
 import type { SlotFollower } from './call.ts';
 import { whyNoConditions } from './conditions.ts';
 import type {
@@ -15,7 +14,6 @@ import type {
   LiveOptions,
   NodeHandleOptions,
   ViewOptions,
-  WatchOptions,
 } from './types.ts';
 
 /** A timer with a longer delay fires at once. */
@@ -34,7 +32,12 @@ const whyWrongShape = (options: unknown, known: readonly string[], offered = kno
   return `"${printable(unknown.slice(0, 80))}" is not an option; the options are ${offered.join(', ')}`;
 };
 
-const whyInvalid = (options: unknown, known: readonly string[], offered = known): string | undefined => {
+/** Says why these are not valid options, of which only those in `known` may be given. */
+export const whyInvalid = (
+  options: unknown,
+  known: readonly string[],
+  offered = known,
+): string | undefined => {
   const why = whyWrongShape(options, known, offered);
   if (why !== undefined) return why;
   const { signal, timeoutMs, idempotencyKey, consistency } = options as ViewOptions;
@@ -88,13 +91,6 @@ export const whyMisplaced = (
 };
 
 /** @throws GaiosError INVALID_ARGUMENT */
-export const checkWatchOptions = (options: WatchOptions, isOfFeed: boolean): void => {
-  const why = whyInvalid(options, ['after', 'signal', ...(isOfFeed ? ['argument'] : [])]);
-  if (why !== undefined) throw invalid(`watch: ${why}`);
-  if (options.after !== undefined) parseCursor(options.after);
-};
-
-/** @throws GaiosError INVALID_ARGUMENT */
 export const checkLiveOptions = (options: unknown): void => {
   const why = whyInvalid(options, ['signal', 'onConnection']);
   if (why !== undefined) throw invalid(`live: ${why}`);
@@ -135,6 +131,7 @@ export interface Binding {
 
 /** What a caller knows of a machine. */
 export interface Known {
+  readonly smId: number;
   /** For messages. */
   readonly name: string;
   /** Its `static groups`, or 0. */
@@ -142,16 +139,6 @@ export interface Known {
   /** Some member has a key function. */
   readonly derivesKeys: boolean;
 }
-
-/** @throws GaiosError INVALID_ARGUMENT */
-export const checkAllGroups = ({ name, declared }: Known, options: unknown, isOfNode: boolean): void => {
-  const why = whyInvalid(options, ['urgent', 'lane', ...(isOfNode ? ['caller'] : [])]);
-  if (why !== undefined) throw invalid(`allGroups: ${why}`);
-  if (declared === 0)
-    throw invalid(
-      `allGroups needs a StrictMachine or StrictSqliteMachine with \`static groups\`, but ${name} has none`,
-    );
-};
 
 /** @throws GaiosError INVALID_ARGUMENT, and as `encodeCaller` does */
 export const bindingOf = (

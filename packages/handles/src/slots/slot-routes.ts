@@ -2,7 +2,7 @@
 
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { GaiosError, type ErrorCode, type SlotPlace } from '@gaios/sm-base';
-import type { MachineService, Reply } from '../../protocol/service.ts';
+import type { MachineService, Reply } from '../protocol/service.ts';
 import { backoffMs, type Call, type CallerClock } from '../call.ts';
 import { isTransient } from '../errors.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { AttemptOptions, MachineService } from '../protocol/service.ts';
+import type { AttemptOptions, MachineService } from './protocol/service.ts';
 import type { Binding } from './options.ts';
 
 export class GroupCounts {

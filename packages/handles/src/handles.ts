@@ -3,34 +3,23 @@
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { GaiosError, RESERVED_SM_ID, SMCtx } from '@gaios/sm-base';
 import { SLOTS_PER_GROUP } from '@gaios/sm-base/internal';
-import { staticGroupsOf } from '../protocol/classes.ts';
-import type { AnyMachine, MachineClass } from '../protocol/members.ts';
-import { declares, isProbe } from '../protocol/probes.ts';
-import type { AttemptOptions, LiveAnswer, MachineService } from '../protocol/service.ts';
+import type { AttemptOptions, LiveAnswer, MachineService } from './protocol/service.ts';
 import { Call, type CallerClock } from './call.ts';
 import { CallerOrder } from './sessions/caller-order.ts';
-import { asCallError, isTransient, type CallError } from './errors.ts';
+import { isTransient } from './errors.ts';
 import { GroupCounts } from './group-counts.ts';
 import { keyedHandle, listKeys, type KeyedHandle, type KeyedHandleOptions } from './keyed.ts';
-import { callOrWatcher, LIVE, splitLiveParameters, type LiveViewOf } from './live.ts';
+import { LIVE, splitLiveParameters, type LiveViewOf } from './live.ts';
 import type { FindSource } from './live-watcher.ts';
-import { bindingOf, checkAllGroups, checkScan, type Binding, type Known } from './options.ts';
+import { bindingOf, checkScan, type Binding, type Known } from './options.ts';
 import { Seen } from './seen.ts';
 import { Signals } from './signals.ts';
 import { SlotCalls } from './slots/slot-calls.ts';
 import { isOfGroup, SlotRoutes, type SlotLocation } from './slots/slot-routes.ts';
 import { scanSlots } from './slots/slot-scan.ts';
-import { Stub, type FindSlot } from './stub.ts';
+import { Stub, type FindGroup, type StubParts } from './stub.ts';
 import { Tracer, type OpenTelemetryApi } from './tracer.ts';
-import type {
-  CleanUp,
-  GroupResult,
-  Handle,
-  NodeHandleOptions,
-  ScanOptions,
-  SlotResult,
-  WatchOptions,
-} from './types.ts';
+import type { CleanUp, NodeHandleOptions, ScanOptions, SlotResult, StateMachineHandle } from './types.ts';
 
 /** The most calls that may be unfinished at once. More fail with OVERLOADED. */
 const CALLS_MAX = 100_000;
@@ -76,6 +65,7 @@ export interface HandlesParts {
 const NO_SM_CTX =
   'a handle takes an smId, not an SMCtx, since its calls may be executed on another node. Use the result of the call, or pass the SMCtx to `node.propose`';
 
+/** Makes the handles of `StateMachine`s. The protected methods let a subclass add those of another kind of machine. */
 export class Handles {
   readonly #parts: HandlesParts;
   readonly #tracer: Tracer | undefined;
@@ -111,90 +101,42 @@ export class Handles {
     this.#slotCalls = new SlotCalls(this.#routes, parts.clock, this.#signals);
   }
 
-  /** `kind`: 'bytes' for a state machine on bytes. @throws GaiosError INVALID_ARGUMENT */
-  handle<M extends AnyMachine>(
-    machine: number | MachineClass,
-    options: NodeHandleOptions = {},
-    kind?: 'bytes',
-  ): Handle<M> {
-    const known = this.#known(machine);
-    if (kind === 'bytes') this.#onBytes.add(known.smId);
-    const binding = bindingOf(known, options, this.#parts.isOfNode, kind === 'bytes');
-    const { smId } = known;
-    const { groupIdx, groups, confirmedBy, caller, key, isKeyless } = binding;
-    const lane = this.#laneOf(options);
-    // There may be any number of callers, so their handles are not kept.
-    if (caller !== undefined) return this.#make(machine, smId, binding, lane) as Handle<M>;
-    const id = `${smId}/${isKeyless ? 'any' : groupIdx}/${groups}/${confirmedBy}/${lane.isUrgent}/${lane.name}/${binding.slot}/${key}`;
-    const kept = key === undefined ? this.#handles : this.#keyedHandles;
-    let handle = kept.get(id);
-    if (handle === undefined) {
-      handle = this.#make(machine, smId, binding, lane);
-      kept.set(id, handle);
-      if (this.#keyedHandles.size > KEYED_HANDLES_MAX) this.#keyedHandles = new Map([[id, handle]]);
-    }
-    return handle as Handle<M>;
-  }
-
-  /** An `AllGroupsHandle`. @throws GaiosError INVALID_ARGUMENT */
-  allGroups(
-    machine: number | MachineClass,
-    options: Pick<NodeHandleOptions, 'caller' | 'urgent' | 'lane'> = {},
-  ): object {
-    const { isOfNode, groupsOf } = this.#parts;
-    const known = this.#known(machine);
-    checkAllGroups(known, options, isOfNode);
-    // A class with a smaller number than that of the nodes would leave groups out without a word.
-    const groups = Array.from({ length: groupsOf(known.smId) || known.declared }, (_, groupIdx) => {
-      const binding = bindingOf(known, { groupIdx, ...options }, isOfNode);
-      return { binding, ...this.#connect(known.smId, binding, this.#laneOf(options)) };
-    });
-    const has = (name: string): boolean =>
-      declares(machine, name) || groups.some(({ stub }) => stub.knows(name));
-    return withMembers({}, has, (name, parameters) =>
-      Promise.all(
-        groups.map(({ binding, call }, groupIdx) =>
-          call(binding, name, parameters).then(
-            (result): GroupResult<unknown> => ({ groupIdx, result }),
-            (error: CallError) => ({ groupIdx, error: asCallError(error) }),
-          ),
-        ),
-      ),
-    );
+  /** Returns the handle of a `StateMachine`. @throws GaiosError INVALID_ARGUMENT */
+  stateMachine(smId: number, options: NodeHandleOptions = {}): StateMachineHandle {
+    const known = this.known(smId);
+    this.#onBytes.add(known.smId);
+    const binding = bindingOf(known, options, this.#parts.isOfNode, true);
+    const lane = this.laneOf(options);
+    return this.kept(`bytes ${known.smId}`, binding, lane, () => this.#make(known.smId, binding, lane));
   }
 
   /** @throws GaiosError INVALID_ARGUMENT, NOT_ENCODABLE, VALUE_TOO_LARGE */
   scanSlots(machine: number, query: unknown, options: ScanOptions = {}): AsyncIterableIterator<SlotResult> {
-    const known = this.#known(machine);
+    const known = this.known(machine);
     checkScan(known, options);
     const { lane, ...limits } = options;
     const bindingFor = (slot: number): Binding =>
       bindingOf(known, { slot, lane }, this.#parts.isOfNode, true);
     // This checks the lane before its name is kept.
     bindingFor(0);
-    const used = this.#laneOf(options);
+    const used = this.laneOf(options);
     // At once, because the caller may change the object after the call.
     const argument = encodeValue(query, { name: 'argument', exact: true });
     this.#onBytes.add(known.smId);
     return scanSlots(known.declared * SLOTS_PER_GROUP, (slot, openSlots) => {
       const binding = { ...bindingFor(slot), openSlots };
-      return this.#connect(known.smId, binding, used).call(binding, 'read', [decodeValue(argument), limits]);
+      return this.connect(known.smId, binding, used).call(binding, 'read', [decodeValue(argument), limits]);
     });
   }
 
   /** @throws GaiosError INVALID_ARGUMENT */
   keyed(smId: number, key: string, options?: KeyedHandleOptions): KeyedHandle {
-    return keyedHandle(this.#ofBytes, smId, key, options);
+    return keyedHandle(this, smId, key, options);
   }
 
   listKeys(smId: number, options?: ScanOptions): AsyncIterableIterator<string> {
-    return listKeys(this.#ofBytes, smId, options);
+    return listKeys(this, smId, options);
   }
-
-  readonly #ofBytes: Parameters<typeof listKeys>[0] = {
-    stateMachine: (smId, options) => this.handle(smId, options, 'bytes') as never,
-    scanSlots: (...given) => this.scanSlots(...given),
-  };
 
   /** Returns a function that removes the clean-up. @throws GaiosError INVALID_ARGUMENT */
   onClose(cleanUp: CleanUp): () => void {
@@ -228,18 +170,46 @@ export class Handles {
     await Promise.all(Array.from(this.#stubs.values(), (stub) => stub.close(reason, CLOSE_SESSIONS_MS)));
   }
 
-  #known(machine: number | MachineClass): Known & { readonly smId: number } {
+  /** Says what this caller knows of a machine, given its `smId` or its class. @throws GaiosError INVALID_ARGUMENT */
+  protected known(machine: number | Pick<Known, 'smId' | 'name'>): Known {
     const smId = typeof machine === 'number' ? machine : machine?.smId;
     if (!Number.isInteger(smId) || smId < 1 || smId >= RESERVED_SM_ID)
       throw new GaiosError('INVALID_ARGUMENT', `smId must be an integer from 1 to ${RESERVED_SM_ID - 1}`);
     if (machine instanceof SMCtx) throw new GaiosError('INVALID_ARGUMENT', NO_SM_CTX);
     const { groupsOf, derivesKeys } = this.#parts;
     const name = typeof machine === 'number' ? `machine ${smId}` : machine.name;
-    const declared = staticGroupsOf(machine) || groupsOf(smId);
+    const declared = this.groupsInClass(machine) || groupsOf(smId);
     return { smId, name, declared, derivesKeys: derivesKeys?.(smId) === true };
   }
 
-  #laneOf({ lane: name = '', urgent }: Pick<NodeHandleOptions, 'lane' | 'urgent'>): Lane {
+  /** Returns the `static groups` that a caller can read from a class, or 0 to use the number that the nodes have. */
+  protected groupsInClass(_machine: unknown): number {
+    return 0;
+  }
+
+  /** Makes the stub of a machine in a group. `stubIn` is only given for the stub of the handles that have no key. */
+  protected newStub(parts: StubParts, _stubIn: ((groupIdx: number) => Stub) | undefined): Stub {
+    return new Stub(parts);
+  }
+
+  /** Returns the handle that was made before for the same `machine`, binding and lane, or else makes and keeps one. */
+  protected kept<H extends object>(machine: string, binding: Binding, lane: Lane, make: () => H): H {
+    const { groupIdx, groups, confirmedBy, caller, key, isKeyless } = binding;
+    // There may be any number of callers, so their handles are not kept.
+    if (caller !== undefined) return make();
+    const id = `${machine}/${isKeyless ? 'any' : groupIdx}/${groups}/${confirmedBy}/${lane.isUrgent}/${lane.name}/${binding.slot}/${key}`;
+    const kept = key === undefined ? this.#handles : this.#keyedHandles;
+    let handle = kept.get(id);
+    if (handle === undefined) {
+      handle = make();
+      kept.set(id, handle);
+      if (this.#keyedHandles.size > KEYED_HANDLES_MAX) this.#keyedHandles = new Map([[id, handle]]);
+    }
+    return handle as H;
+  }
+
+  /** Returns the lane that the options name. @throws GaiosError INVALID_ARGUMENT if there would be too many */
+  protected laneOf({ lane: name = '', urgent }: Pick<NodeHandleOptions, 'lane' | 'urgent'>): Lane {
     if (name !== '' && !this.#laneNames.has(name)) {
       if (this.#laneNames.size >= LANES_MAX)
         throw new GaiosError(
@@ -251,22 +221,28 @@ export class Handles {
     return { name, isUrgent: urgent === true };
   }
 
-  #make(machine: number | MachineClass, smId: number, binding: Binding, lane: Lane): object {
-    const { stub, call } = this.#connect(smId, binding, lane);
-    const findSlot =
+  #make(smId: number, binding: Binding, lane: Lane): StateMachineHandle & { readonly [LIVE]: LiveViewOf } {
+    const { stub, call } = this.connect(smId, binding, lane);
+    const findGroup =
       binding.slot === undefined ? undefined : this.#watching(smId, binding.slot, binding, lane);
-    return proxyOf(
-      stub,
-      binding,
-      (name, argument) => stub.live(binding, name, argument, findSlot),
-      (name) => stub.knows(name) || declares(machine, name),
-      call,
-      () => this.#onBytes.has(smId),
-    );
+    const viewOf: LiveViewOf = (name, argument) => stub.live(binding, name, argument, findGroup);
+    return {
+      propose: (...parameters: unknown[]) => call(binding, 'propose', parameters),
+      read: (...parameters: unknown[]) => call(binding, 'read', parameters),
+      live: (...parameters: unknown[]) => {
+        const [query, options] = splitLiveParameters(parameters);
+        return viewOf('read', query).watch(options);
+      },
+      [LIVE]: viewOf,
+    };
   }
 
-  /** The stub of a handle, and the function that makes its calls. */
-  #connect(smId: number, binding: Binding, lane: Lane): { readonly stub: Stub; readonly call: Stub['call'] } {
+  /** Returns the stub of a handle, and the function that makes its calls. */
+  protected connect(
+    smId: number,
+    binding: Binding,
+    lane: Lane,
+  ): { readonly stub: Stub; readonly call: Stub['call'] } {
     const direct = this.#direct(smId, binding.isKeyless ? undefined : binding.groupIdx, binding, lane);
     const call =
       binding.slot === undefined ? direct.call : this.#following(smId, binding.slot, binding, lane);
@@ -306,7 +282,7 @@ export class Handles {
   }
 
   /** Lets a watcher ask the group that was last seen to own the slot, and then each group to which the slot moves. */
-  #watching(smId: number, slot: number, binding: Binding, lane: Lane): FindSlot {
+  #watching(smId: number, slot: number, binding: Binding, lane: Lane): FindGroup {
     const home: SlotLocation = { groupIdx: binding.groupIdx, slot, epoch: 0, isFrozen: false };
     const known = (): SlotLocation => this.#routes.of(smId, slot) ?? home;
     const waitingFor = (name: string, { timeoutMs, signal }: AttemptOptions): Call => {
@@ -369,11 +345,10 @@ export class Handles {
       const orderKey = isUrgent ? key : `${name} in ${groupIdx}`;
       const order = this.#orders.get(orderKey) ?? new CallerOrder();
       this.#orders.set(orderKey, order);
-      stub = new Stub({
+      const parts: StubParts = {
         ...this.#parts,
         service: (isUrgent && urgentService?.()) || (name !== '' && laneService?.(name)) || service,
         target: { groupIdx: groupIdx ?? 0, smId },
-        stubIn: groupIdx === undefined ? (found) => this.#stubOf(smId, found, lane) : undefined,
         isUrgent,
         order,
         isOrdered: !this.#onBytes.has(smId),
@@ -383,7 +358,9 @@ export class Handles {
         closed: () => (this.#calls === 0 ? this.#closed : undefined),
         began: this.#began,
         ended: this.#ended,
-      });
+      };
+      const stubIn = (found: number): Stub => this.#stubOf(smId, found, lane);
+      stub = this.newStub(parts, groupIdx === undefined ? stubIn : undefined);
       this.#stubs.set(key, stub);
     }
     return stub;
@@ -422,43 +399,3 @@ const attempt = async (cleanUp: CleanUp, timeoutMs: number): Promise<void> => {
     await cleanUp(timeoutMs);
   } catch {}
 };
-
-const proxyOf = (
-  stub: Stub,
-  binding: Binding,
-  viewOf: LiveViewOf,
-  has: (name: string) => boolean,
-  call: Stub['call'],
-  isOnBytes: () => boolean,
-): object => {
-  const known = {
-    [LIVE]: viewOf,
-    live: (...parameters: unknown[]): object => {
-      const [name, ...rest] = isOnBytes() ? ['read', ...parameters] : parameters;
-      const watch = (): AsyncIterableIterator<unknown> => {
-        const [argument, options] = splitLiveParameters(rest);
-        return viewOf(name as string, argument).watch(options);
-      };
-      const isMember = !isOnBytes() && stub.isLiveMember(name);
-      if (isMember === false) return watch();
-      const called = call(binding, 'live', parameters);
-      return isMember === true ? called : callOrWatcher(called, watch);
-    },
-    watch: (first?: string | WatchOptions, options?: WatchOptions) =>
-      typeof first === 'string' ? stub.watch(binding, first, options) : stub.watch(binding, undefined, first),
-  };
-  return withMembers(known, has, (name, parameters) => call(binding, name, parameters));
-};
-
-/** A proxy, because a client has only the type of a machine. `has`: whether a name is known to be that of a member. */
-export const withMembers = (
-  known: object,
-  has: (name: string) => boolean,
-  call: (name: string, parameters: unknown[]) => unknown,
-): object =>
-  new Proxy(known, {
-    get: (target, name): unknown =>
-      typeof name === 'symbol' || name in target || (isProbe(name) && !has(name))
-        ? Reflect.get(target, name)
-        : (...parameters: unknown[]) => call(name, parameters),
-  });

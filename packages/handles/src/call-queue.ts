@@ -1,6 +1,6 @@
 /** Calls that wait, in order, for something that they all need: the names of the members, or a session. */
 
-import type { AttemptOptions } from '../protocol/service.ts';
+import type { AttemptOptions } from './protocol/service.ts';
 import { backoffMs, type Call, type CallerClock } from './call.ts';
 import { isTransient } from './errors.ts';
 

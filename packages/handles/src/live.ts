@@ -1,8 +1,8 @@
 /** What `handle.live` is made of, and how `gaios/react` reaches it even if the class has a member of that name. */
 
 import { encodeValue } from '@gaios/codec';
-import { invalid } from '../protocol/errors.ts';
-import { FEED_ARGUMENT_BYTES_MAX } from '../protocol/service.ts';
+import { invalid } from './protocol/errors.ts';
+import { FEED_ARGUMENT_BYTES_MAX } from './protocol/service.ts';
 import type { LiveViewOptions } from './live-watcher.ts';
 import { checkLiveOptions } from './options.ts';
 import type { LiveOptions } from './types.ts';
@@ -39,27 +39,4 @@ export const splitLiveParameters = (parameters: readonly unknown[]): [argument: 
   if (more.length > 0) throw invalid('live takes the name of a view, its argument, and options');
   checkLiveOptions(options);
   return [argument, options as LiveOptions];
-};
-
-/**
- * A client does not know at first whether the class has a member `live`. Then `call` is the call of that member, which
- * fails if there is none, and the result serves both for `await` and for `for await`.
- */
-export const callOrWatcher = (
-  call: Promise<unknown>,
-  watch: () => AsyncIterableIterator<unknown>,
-): object => {
-  let watcher: AsyncIterableIterator<unknown>;
-  try {
-    // Now, because the caller may change the argument afterwards.
-    watcher = watch();
-  } catch (error) {
-    watcher = { next: () => Promise.reject(error), [Symbol.asyncIterator]: () => watcher };
-  }
-  call.catch(() => {});
-  return Object.assign(call, {
-    next: () => watcher.next(),
-    return: () => watcher.return?.(),
-    [Symbol.asyncIterator]: () => watcher,
-  });
 };

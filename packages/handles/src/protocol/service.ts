@@ -43,6 +43,23 @@ export const SESSION_WINDOW = 64;
 export const WIDE_WINDOW = 1_024;
 export const WIDE_WINDOW_BYTES = 4 * 1024 * 1024;
 
+const isPositive = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) > 0;
+
+export const isSessionId = (id: unknown): id is string => typeof id === 'string' && id.length === 32;
+
+/** Whether these are the fields of a `Sequence` whose number lies within the window. */
+export const isSequence = (
+  session: unknown,
+  number: unknown,
+  floor: unknown,
+  window = WIDE_WINDOW,
+): boolean =>
+  isSessionId(session) &&
+  isPositive(number) &&
+  isPositive(floor) &&
+  floor <= number &&
+  number - floor < window;
+
 export interface OpenedSession extends SessionId {
   /** It may use `WIDE_WINDOW`. */
   readonly isWide?: boolean;

@@ -12,7 +12,7 @@ import {
   type Timer,
 } from '@gaios/sm-base';
 import type { Consistency } from '@gaios/sm-base/internal';
-import { Rejection } from '../protocol/rejection.ts';
+import { Rejection } from './protocol/rejection.ts';
 import type {
   AttemptOptions,
   FailureCause,
@@ -20,7 +20,7 @@ import type {
   MachineTarget,
   Reply,
   Sequence,
-} from '../protocol/service.ts';
+} from './protocol/service.ts';
 import { CallError, RejectionError } from './errors.ts';
 import type { WatchingCallers } from './own-commands.ts';
 import type { Seen } from './seen.ts';
@@ -36,6 +36,12 @@ export const watcherBackoffMs = (failures: number): number => Math.min(BACKOFF_M
 /** The same for a call. It grows slowly from 20 ms on, since it adds to a failover. */
 export const backoffMs = (failures: number): number =>
   Math.min(watcherBackoffMs(failures), Math.round(16 * 1.1 ** failures));
+
+const BARRIER_MS = 1_000;
+const BARRIER_MAX_MS = 8_000;
+
+/** How long a watcher gives a node to make sure that it is not cut off. It doubles with each failure, for slow networks. */
+export const barrierMs = (failures: number): number => Math.min(BARRIER_MAX_MS, BARRIER_MS * 2 ** failures);
 
 /** Is told what becomes of the calls that name a place, and sends them again if their slot is elsewhere. */
 export interface SlotFollower {

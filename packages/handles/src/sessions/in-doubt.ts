@@ -9,7 +9,7 @@
  */
 
 import { GaiosError, type Timer } from '@gaios/sm-base';
-import type { AttemptOptions } from '../../protocol/service.ts';
+import type { AttemptOptions } from '../protocol/service.ts';
 import type { CallerOrder, InDoubt, Sender } from './caller-order.ts';
 import { backoffMs, type Call, type CallerClock } from '../call.ts';
 import { isTransient } from '../errors.ts';

@@ -2,7 +2,7 @@
 
 import { encodePooled } from '@gaios/codec';
 import type { KeyedQuery, KeyedTypes, KeyedValue, KeysPage, KeysQuery, ResultOf } from '@gaios/sm-base';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from './protocol/errors.ts';
 import { CallError } from './errors.ts';
 import { LIVE, type LiveViewOf } from './live.ts';
 import type { HandleOptions, LiveOptions, ScanOptions, SlotResult, StateMachineHandle } from './types.ts';

@@ -6,8 +6,15 @@
 
 import { GaiosError, InvariantViolation, type Timer } from '@gaios/sm-base';
 import { Withdrawn } from '@gaios/sm-base/internal';
-import { SESSION_WINDOW, WIDE_WINDOW, WIDE_WINDOW_BYTES } from '../../protocol/service.ts';
-import type { MachineService, MachineTarget, Reply, SessionId } from '../../protocol/service.ts';
+import {
+  SESSION_WINDOW,
+  WIDE_WINDOW,
+  WIDE_WINDOW_BYTES,
+  type MachineService,
+  type MachineTarget,
+  type Reply,
+  type SessionId,
+} from '../protocol/service.ts';
 import { AdmissionQueue, type AdmissionQueueParts } from '../admission-queue.ts';
 import { CallQueue } from '../call-queue.ts';
 import { backoffMs, type Call, type CallerClock } from '../call.ts';

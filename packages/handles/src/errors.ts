@@ -1,7 +1,7 @@
 /** The errors of calls through a handle. */
 
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
-import { codeOf, type Rejection } from '../protocol/rejection.ts';
+import { codeOf, type Rejection } from './protocol/rejection.ts';
 
 /** The errors after which another attempt may succeed. A handle tries again until its deadline. */
 const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
@@ -29,6 +29,10 @@ const PASSING: ReadonlySet<ErrorCode> = new Set([
 
 export const isTransient = (error: unknown): boolean =>
   error instanceof GaiosError && TRANSIENT.has(error.code);
+
+/** Whether a node has refused a watcher because it has too many. */
+export const isBeyondLimit = (error: unknown): boolean =>
+  error instanceof GaiosError && 'watchersMax' in error.facts;
 
 /** The error of every failed call through a handle. It is a `GaiosError`, so it also has `code` and `facts`. */
 export class CallError extends GaiosError {
@@ -67,10 +71,3 @@ export class RejectionError extends Error {
     Object.defineProperty(this, REJECTION_ERROR, { value: true });
   }
 }
-
-/** For `allGroups`, whose errors are all of one class. */
-export const asCallError = (error: CallError | RejectionError): CallError => {
-  if (!(error instanceof RejectionError)) return error;
-  const options = { facts: { rejection: codeOf(error) }, cause: error };
-  return new CallError(new GaiosError('COMMAND_FAILED', error.message, options), 'not-executed');
-};
