@@ -787,6 +787,9 @@ importers:
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -857,6 +860,9 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../releases
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
@@ -966,6 +972,9 @@ importers:
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -998,6 +1007,22 @@ importers:
         specifier: ^4.6.7
         version: 4.6.7
 
+  packages/schemas:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+    devDependencies:
+      valibot:
+        specifier: ^1.6.0
+        version: 1.6.0(typescript@7.0.2)
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
   packages/services:
     dependencies:
       '@gaios/codec':
@@ -1024,6 +1049,9 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../releases
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -1078,9 +1106,9 @@ importers:
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
-      '@gaios/machine':
+      '@gaios/schemas':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base

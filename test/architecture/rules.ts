@@ -43,6 +43,7 @@ const BELOW_ENGINE = [
 
 const BELOW_RUNTIME = [
   ...BELOW_ENGINE,
+  '@gaios/schemas',
   '@gaios/handles',
   '@gaios/machine',
   '@gaios/machine/caller',
@@ -54,8 +55,15 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-base': pure('@gaios/sm-base'),
   'packages/overload': pure('@gaios/overload'),
   'packages/codec': pure('@gaios/codec', '@gaios/sm-base'),
+  'packages/schemas': impure('@gaios/schemas', '@gaios/codec', '@gaios/sm-base'),
   'packages/handles': impure('@gaios/handles', '@gaios/codec', '@gaios/overload', '@gaios/sm-base'),
-  'packages/machine': impure('@gaios/machine', '@gaios/codec', '@gaios/handles', '@gaios/sm-base'),
+  'packages/machine': impure(
+    '@gaios/machine',
+    '@gaios/codec',
+    '@gaios/schemas',
+    '@gaios/handles',
+    '@gaios/sm-base',
+  ),
   'packages/core': pure('@gaios/core', '@gaios/sm-base'),
   'packages/master': pure('@gaios/master', '@gaios/core', '@gaios/sm-base'),
   'packages/config-sm': pure('@gaios/config-sm', '@gaios/core', '@gaios/sm-base'),
@@ -92,9 +100,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/sm-keyed',
     '@gaios/sm-base',
     '@gaios/codec',
+    '@gaios/schemas',
     '@gaios/handles',
-    '@gaios/machine',
-    '@gaios/machine/caller',
   ),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
   'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
@@ -145,6 +152,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/recipes': impure(
     '@gaios/recipes',
     '@gaios/codec',
+    '@gaios/schemas',
     '@gaios/handles',
     '@gaios/machine',
     '@gaios/machine/caller',

@@ -1,8 +1,7 @@
 /** Checks the shape of calls, and an operation against the class's schema before it gets into the log. */
 
 import { decodeArgument } from '@gaios/codec';
-import { checkUnchanged } from '@gaios/machine';
-import type { Schema } from '@gaios/machine/caller';
+import { checkUnchanged, type Schema } from '@gaios/schemas/internal';
 import type { KeyedValue, Tagged } from '@gaios/sm-base';
 
 export const KEY_LENGTH_MAX = 1_024;

@@ -2,7 +2,7 @@
 
 import { decodeValue } from '@gaios/codec';
 import { slotOfKey } from '@gaios/handles/internal';
-import type { Schema } from '@gaios/machine/caller';
+import type { Schema } from '@gaios/schemas/internal';
 import { CHECK_VALUE, GaiosError, inSlices, KEYED, SnapshotStateMachine } from '@gaios/sm-base';
 import type { ChangesQuery, KeyedQuery, KeyedValue, KeysPage, KeysQuery } from '@gaios/sm-base';
 import type { ResultOf, Tagged } from '@gaios/sm-base';

@@ -23,7 +23,7 @@ export const machineBugs = {
     does: 'the log holds the input of the schema, and not its output',
     change: [
       {
-        file: machine('schemas/validate'),
+        file: 'packages/schemas/src/validate.ts',
         find: "if (!('then' in result)) return finish(result);",
         replace: "if (!('then' in result)) return finish(result.issues ? result : { value });",
       },

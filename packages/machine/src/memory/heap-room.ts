@@ -3,7 +3,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { GaiosError } from '@gaios/sm-base';
-import { heapLimitBytes, oldHeapBytes } from '../schemas/heap.ts';
+import { heapLimitBytes, oldHeapBytes } from '@gaios/schemas/internal';
 
 const MiB = 2 ** 20;
 /** Above the first share of the heap, V8 gives up if collections take most of the time. The gap keeps our own ones rare. */

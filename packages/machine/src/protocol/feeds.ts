@@ -1,6 +1,7 @@
 /** The types of feeds, by which a watcher gets only some of a machine's events (docs/events.md, "Feeds"). */
 
-import type { KeyMark, KeyOption, Schema } from './members.ts';
+import type { KeyMark, KeyOption } from './members.ts';
+import type { Schema } from '@gaios/schemas/internal';
 
 /** `Arguments` is empty if it has no schema. */
 export interface MachineFeed<Arguments extends readonly unknown[] = readonly unknown[]> {

@@ -1,24 +1,7 @@
 /** The types of a machine's members, from which the type of its handle is inferred. */
 
 import type { Caller, Rejection } from '@gaios/handles/internal';
-
-/** The part of Standard Schema, version 1, that Gaios uses. zod, valibot and ArkType implement it. */
-export interface Schema<Input = unknown, Output = Input> {
-  readonly '~standard': {
-    readonly version: 1;
-    readonly vendor: string;
-    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
-    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
-  };
-}
-
-export type SchemaResult<Output> =
-  { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
-
-export interface SchemaIssue {
-  readonly message: string;
-  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-}
+import type { Schema } from '@gaios/schemas/internal';
 
 /** Given to the handlers of commands and timers. The same on all replicas. */
 export interface CommandContext {

@@ -16,7 +16,7 @@ import type { EffectMember, KeyFunction, Member, MemberOf, MessageMember, TimerM
 import type { Release, SwitchTrial, TrialOptions } from './releases.ts';
 import type { Changes, Operation, Rules } from './rules.ts';
 import type { Header, Store } from './store.ts';
-import { validate } from '../schemas/validate.ts';
+import { validate } from '@gaios/schemas/internal';
 
 /** The recipes have the smIds above this one. */
 export const RECIPES_ABOVE = 99_000_000;

@@ -7,11 +7,11 @@ import type { DefineFeed } from '../protocol/feeds.ts';
 import type {
   CommandContext,
   DefineCallable,
-  DefineView,
   DefineInternal,
-  Schema,
+  DefineView,
   ViewContext,
 } from '../protocol/members.ts';
+import type { Schema } from '@gaios/schemas/internal';
 import { callsNothing, isOwnFunction, ownFunction } from '../determinism/hangs.ts';
 
 type Handler = (...parameters: unknown[]) => unknown;

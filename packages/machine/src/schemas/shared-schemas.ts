@@ -5,7 +5,7 @@
  */
 
 import { Script } from 'node:vm';
-import type { Schema } from '../protocol/members.ts';
+import type { Schema } from '@gaios/schemas/internal';
 
 type Members = ReadonlyMap<string, object>;
 

@@ -1,6 +1,6 @@
 /** The two forms of a key's expiry: a duration, which pauses during an outage, and a date, which does not. */
 
-import type { Schema } from '@gaios/machine/caller';
+import type { Schema } from '@gaios/schemas/internal';
 import { DATE_MIN_MS } from '../shared/dates.ts';
 import { ownFunction } from '@gaios/machine/internal';
 import { described, duration, integer, object, optional, type Field, type Shape } from './parts/schemas.ts';

@@ -3,7 +3,7 @@
  * That standard leaves open what becomes of values that JSON lacks, so each library gets options of its own for them.
  */
 
-import type { Schema } from '@gaios/machine/caller';
+import type { Schema } from '@gaios/schemas/internal';
 import { reasonOf } from '@gaios/engine/internal';
 
 export type JsonSchema = Record<string, unknown>;

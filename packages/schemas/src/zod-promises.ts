@@ -7,7 +7,7 @@
  * changes, and whoever awaits a promise still gets its error. The wrappers also report to `SchemaMemory`.
  */
 
-import type { Schema } from '../protocol/members.ts';
+import type { Schema } from './schema.ts';
 import { counted, handled, isFields, passingTo, wrap, type Fields, type Method } from './wrapped-parts.ts';
 
 const GUARDED = Symbol('guarded');

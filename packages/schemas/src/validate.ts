@@ -3,7 +3,7 @@
 import { encodePooled } from '@gaios/codec';
 import { decodeArgumentExcept } from '@gaios/codec/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
-import type { Schema, SchemaIssue, SchemaResult } from '../protocol/members.ts';
+import type { Schema, SchemaIssue, SchemaResult } from './schema.ts';
 import { encodedFieldOfSchema } from './encoded-fields.ts';
 import { ITEMS_PER_READ, observeReads } from './observed-reads.ts';
 import { SchemaMemory } from './schema-memory.ts';
@@ -13,14 +13,6 @@ import { countZodParts, guardZodPromises } from './zod-promises.ts';
 /** A long array may have an issue for each element. */
 const ISSUES_MAX = 10;
 const TEXT_MAX = 200;
-
-/**
- * A schema that accepts everything: `this.command(unchecked<Order>(), …)`. A wrong argument reaches the handler, so use
- * it only if you trust all callers.
- */
-export const unchecked = <T>(): Schema<T> => ({
-  '~standard': { version: 1, vendor: 'gaios', validate: (value) => ({ value: value as T }) },
-});
 
 /**
  * The schema's output, encoded; a promise of it if the schema is asynchronous. `exact`: it may hold dates and buffers.

@@ -5,8 +5,8 @@ import * as v from 'valibot';
 import * as mini from 'zod/mini';
 import { z as z3 } from 'zod/v3';
 import { z as z4 } from 'zod/v4';
-import { encodeValue } from '../../../codec/dist/index.js';
-import { validate } from '../../dist/schemas/validate.js';
+import { encodeValue } from '../../codec/dist/index.js';
+import { validate } from '../dist/validate.js';
 
 const atOnce = (text) => {
   if (text === 'bad') throw new Error('the lookup has failed');

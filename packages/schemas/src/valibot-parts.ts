@@ -1,6 +1,6 @@
 /** Wraps each part of a valibot schema, so that it reports to `SchemaMemory`, and can be stopped at any point. */
 
-import type { Schema } from '../protocol/members.ts';
+import type { Schema } from './schema.ts';
 import { counted, handled, isFields, passingTo, wrap } from './wrapped-parts.ts';
 
 const guarded = new WeakSet<object>();

@@ -3,7 +3,7 @@
  * handler get them as `Encoded`, which saves each replica decoding them and encoding them again.
  */
 
-import type { Schema } from '../protocol/members.ts';
+import type { Schema } from './schema.ts';
 
 interface Command {
   readonly handler: object;

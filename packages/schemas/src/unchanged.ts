@@ -1,8 +1,7 @@
 /** Checks a value with a schema whose output does not get into the log. */
 
-import { printable } from '@gaios/sm-base';
-import { invalid } from '@gaios/handles/internal';
-import type { Schema } from '../protocol/members.ts';
+import { GaiosError, printable } from '@gaios/sm-base';
+import type { Schema } from './schema.ts';
 import { checkSchema } from './validate.ts';
 
 /**
@@ -20,7 +19,8 @@ export const checkUnchanged = (
   checkSchema({ name, isMember: false }, schema, value, bytes, (output): undefined => {
     const path = differenceOf(value, output);
     if (path === undefined) return;
-    throw invalid(
+    throw new GaiosError(
+      'INVALID_ARGUMENT',
       `the schema would add, remove or change ${name}${printable(path.slice(0, 200))}. Send it exactly as the schema returns it`,
     );
   });

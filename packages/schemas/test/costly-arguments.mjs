@@ -8,7 +8,7 @@ import { encodeValue } from '@gaios/codec';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { z as z3 } from 'zod/v3';
-import { validate } from '../../dist/schemas/validate.js';
+import { validate } from '../dist/validate.js';
 
 const { type } = createRequire(new URL('../../../services/', import.meta.url))('arktype');
 
