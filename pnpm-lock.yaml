@@ -670,6 +670,9 @@ importers:
 
   packages/client:
     dependencies:
+      '@gaios/client-base':
+        specifier: workspace:*
+        version: link:../client-base
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
@@ -682,9 +685,6 @@ importers:
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.0
     devDependencies:
       '@types/react':
         specifier: ^19.3.4
@@ -698,6 +698,24 @@ importers:
       react-dom:
         specifier: ^19.3.1
         version: 19.3.1(react@19.3.1)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+
+  packages/client-base:
+    dependencies:
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
 
   packages/codec:
     dependencies:

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { build, install, manifestOf, root } from './workspace.mjs';
 
-const PACKAGES = ['client', 'codec', 'handles', 'machine', 'overload', 'proto', 'sm-base'];
+const PACKAGES = ['client', 'client-base', 'codec', 'handles', 'machine', 'overload', 'proto', 'sm-base'];
 const LIBRARIES = ['long', 'protobufjs', 'ws'];
 
 const pack = async (folder, destination) => {

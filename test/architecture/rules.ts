@@ -78,8 +78,16 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/checkpoint',
     '@gaios/sm-base',
   ),
+  'packages/client-base': impure(
+    '@gaios/client-base',
+    '@gaios/handles',
+    '@gaios/proto/client',
+    '@gaios/sm-base',
+  ),
   'packages/client': impure(
     '@gaios/client',
+    '@gaios/client-base',
+    '@gaios/client-base/node/internal',
     '@gaios/handles',
     '@gaios/machine/caller',
     '@gaios/proto/client',
@@ -452,6 +460,58 @@ export const packageGraph = ({ files }: Workspace): Graph =>
 /** It holds whatever the table of layers allows. */
 export const noPackageCycles: Rule = (workspace) => cyclesIn(packageGraph(workspace));
 
+/** The packages of typed machines. */
+const TYPED = ['machine', 'recipes', 'releases', 'sm-sqlite'].map((name) => `packages/${name}`);
+
+/** The packages that run or call a `StateMachine`, and that need no typed machine for that. */
+const UNTYPED =
+  /^(proto|packages\/(engine|autopilot|threads|sm-folder|sm-keyed|schemas|handles|client-base))$/;
+
+/** The folders of the services that serve `StateMachine`s. */
+const UNTYPED_SERVICES = /^packages\/services\/src\/bytes\//;
+
+/** Returns the start, and all that it leads to in the graph. */
+const reachedFrom = (graph: Graph, start: readonly string[]): Set<string> => {
+  const reached = new Set(start);
+  for (const from of reached) for (const to of graph.get(from) ?? []) reached.add(to);
+  return reached;
+};
+
+/** Follows the imports of these packages through all other packages. Imports of types count, too. */
+export const packagesNeedNoTypedMachines: Rule = (workspace) => {
+  const graph = packageGraph(workspace);
+  return [...graph.keys()]
+    .filter((folder) => UNTYPED.test(folder))
+    .flatMap((folder) =>
+      [...reachedFrom(graph, [folder])]
+        .filter((reached) => TYPED.includes(reached))
+        .map((typed) => `${folder} depends on ${typed}`),
+    );
+};
+
+/**
+ * These folders import nothing of typed machines, and neither does any file that they load. Files from which they take only
+ * types are not followed, because the table of requests and the router have the types of both kinds of machine.
+ */
+export const servicesLoadNoTypedMachines: Rule = ({ files }) => {
+  const loading = files.map((file) => ({
+    ...file,
+    imports: file.imports.filter(({ typeOnly }) => !typeOnly),
+  }));
+  const own = files.filter(({ path }) => UNTYPED_SERVICES.test(path)).map(({ path }) => path);
+  const loaded = reachedFrom(graphOf(relativeImports(loading)), own);
+  return files
+    .filter(({ path }) => loaded.has(path))
+    .flatMap(({ path, imports }) =>
+      imports
+        .filter(
+          ({ specifier, typeOnly }) =>
+            TYPED.includes(ownerOf(specifier) ?? '') && (!typeOnly || own.includes(path)),
+        )
+        .map(({ specifier }) => `${path} imports ${specifier}, although StateMachines need that file`),
+    );
+};
+
 /** A package raises its own codes and those of the packages below it. It may react to any, since they come over the wire. */
 export const codesAreRaisedInTheirLayer: Rule = (workspace) => {
   const graph = packageGraph(workspace);
@@ -463,8 +523,7 @@ export const codesAreRaisedInTheirLayer: Rule = (workspace) => {
       .flatMap((file) => withPrefix(file, 'key ').map((code) => [code, folderOf(file.path)] as const)),
   );
   return workspace.files.flatMap((file) => {
-    const below = new Set([folderOf(file.path)]);
-    for (const folder of below) for (const next of graph.get(folder) ?? []) below.add(next);
+    const below = reachedFrom(graph, [folderOf(file.path)]);
     return withPrefix(file, 'raises ')
       .filter((code) => !below.has(owners.get(code) ?? ''))
       .map((code) => `${file.path} raises ${code}, which belongs to ${owners.get(code) ?? 'no package'}`);
@@ -590,6 +649,8 @@ export const rules: Readonly<Record<string, Rule>> = {
   'there are no import cycles': noCycles,
   'folders form no cycle': noFolderCycles,
   'packages form no cycle': noPackageCycles,
+  'the packages for StateMachines need no typed machines': packagesNeedNoTypedMachines,
+  'the services for StateMachines load no typed machines': servicesLoadNoTypedMachines,
   'an error code is raised only in its layer, or above': codesAreRaisedInTheirLayer,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,
   'exports are listed by name': exportsAreListed,

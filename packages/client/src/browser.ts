@@ -1,8 +1,7 @@
 /** `@gaios/client` as bundlers resolve it for a browser: the same exports, without `ws` or a module of Node. */
 
-import { browserPorts } from './browser-ports.ts';
-import { connectOn, type Addresses, type Client } from './client.ts';
-import type { ConnectOptions } from './types.ts';
+import { browserPorts, type Addresses, type ConnectOptions } from '@gaios/client-base/internal';
+import { connectOn, type Client } from './client.ts';
 
 export {
   CallError,
@@ -41,8 +40,8 @@ export {
 export type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 export { GaiosError, type SmId } from '@gaios/sm-base';
 export { bounded, type Consistency } from '@gaios/sm-base/internal';
-export type { Addresses, Client } from './client.ts';
-export type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
+export type { Addresses, ClientPorts, ClientTls, ConnectOptions } from '@gaios/client-base/internal';
+export type { Client } from './client.ts';
 
 /** Connects to a cluster, like `connect` in Node.js. An address may also be a path on the server of the page. */
 export const connect = (addresses: Addresses, options: ConnectOptions = {}): Promise<Client> => {

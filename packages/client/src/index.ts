@@ -1,8 +1,8 @@
 /** `@gaios/client` in Node.js: calls the machines of a cluster from outside (docs/clients.md). */
 
-import { connectOn, type Addresses, type Client } from './client.ts';
-import { nodePorts } from './node-ports.ts';
-import type { ConnectOptions } from './types.ts';
+import type { Addresses, ConnectOptions } from '@gaios/client-base/internal';
+import { nodePorts } from '@gaios/client-base/node/internal';
+import { connectOn, type Client } from './client.ts';
 
 export {
   CallError,
@@ -41,8 +41,8 @@ export {
 export type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 export { GaiosError, type SmId } from '@gaios/sm-base';
 export { bounded, type Consistency } from '@gaios/sm-base/internal';
-export type { Addresses, Client } from './client.ts';
-export type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
+export type { Addresses, ClientPorts, ClientTls, ConnectOptions } from '@gaios/client-base/internal';
+export type { Client } from './client.ts';
 
 /**
  * Connects to a cluster. Resolves when one node has accepted the client, which then learns the other nodes from it.

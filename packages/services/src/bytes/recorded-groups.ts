@@ -7,7 +7,7 @@ import type { AttemptOptions } from '@gaios/handles/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { groupsEntry, keyGroupsOf } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
-import { OWN_WORK } from '../machines/upgrader.ts';
+import { OWN_WORK } from '../machines/asking.ts';
 
 /** How long a caller waits for group 0 before it does without, ms. */
 const ASK_MS = 500;

@@ -6,7 +6,7 @@
 import { migrationsOf, stepsUnder } from '@gaios/sm-base/internal';
 import { stepsEntry, type ControlledGroup } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
-import { ASK_AGAIN_MS, OWN_WORK } from '../machines/upgrader.ts';
+import { ASK_AGAIN_MS, OWN_WORK } from '../machines/asking.ts';
 
 type MigratedGroup = Pick<
   ControlledGroup,

@@ -11,9 +11,10 @@ import { changedKeys, entryVersionOf, REVISION, revisionOf, SQL_REVISION } from 
 import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../machines/key-groups.ts';
-import { codeFor, commonCommands, hasVersion, nodesInWords, type Survey } from '../machines/peer-code.ts';
+import { codeFor, commonCommands, hasVersion, type Survey } from '../machines/peer-code.ts';
+import { ASK_AGAIN_MS, nodesInWords, OWN_WORK } from '../machines/asking.ts';
 import type { Code, Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
-import { ASK_AGAIN_MS, hasManualUpgrade, OWN_WORK, Upgrader, type Called } from '../machines/upgrader.ts';
+import { hasManualUpgrade, Upgrader, type Called } from '../machines/upgrader.ts';
 import { KEPT_FACTOR, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { identityOf } from '../machines/trials/upgrade-trials.ts';
 

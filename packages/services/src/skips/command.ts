@@ -10,7 +10,7 @@ import { invalid } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { isCount } from '@gaios/sm-base/internal';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../api/skip-types.ts';
-import { nodesInWords } from '../machines/peer-code.ts';
+import { nodesInWords } from '../machines/asking.ts';
 import { isSame, handlerIdOf, type HandlerId, type SkipRecord, type StuckHandler } from './ledger.ts';
 import type { Answer, Question } from './member.ts';
 

@@ -2,8 +2,8 @@
 
 import { unchecked } from '../../../node/src/index.ts';
 import { z } from 'zod';
-import { RemoteService } from '../../../client/src/remote-service.ts';
-import { Tokens } from '../../../client/src/tokens.ts';
+import { RemoteService } from '../../../client-base/src/remote-service.ts';
+import { Tokens } from '../../../client-base/src/tokens.ts';
 import { start } from '@gaios/test-harness/kinds';
 
 export const accountsOn = (Numbers) =>

@@ -20,14 +20,14 @@ export const identityBugs = {
   'client-led-elsewhere': by(
     'reused address',
     'a client follows an address that it has learned into another cluster',
-    'packages/client/src/known-cluster.ts',
+    'packages/client-base/src/known-cluster.ts',
     '!(isGone && this.#given.includes(source.url))',
     '!isGone',
   ),
   'client-leaves-a-living-cluster': by(
     'reused address',
     'a client follows a given address into another cluster, while its own can still be reached',
-    'packages/client/src/known-cluster.ts',
+    'packages/client-base/src/known-cluster.ts',
     '!(isGone && this.#given.includes(source.url))',
     '!this.#given.includes(source.url)',
   ),
