@@ -300,7 +300,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     machines: ['shared', 'machines/parts', 'machines/replay'],
     'callers/link': ['machines'],
     callers: ['shared', 'machines', 'machines/replay', 'callers/link'],
-    '.': ['machines', 'machines/replay', 'callers', 'callers/link'],
+    '.': ['shared', 'machines', 'machines/replay', 'callers', 'callers/link'],
   },
   'packages/core/src': {
     util: [],

@@ -467,8 +467,8 @@ const TYPED = ['machine', 'recipes', 'releases', 'sm-sqlite'].map((name) => `pac
 const UNTYPED =
   /^(proto|packages\/(engine|autopilot|threads|sm-folder|sm-keyed|schemas|handles|client-base))$/;
 
-/** The folders of the services that serve `StateMachine`s. */
-const UNTYPED_SERVICES = /^packages\/services\/src\/bytes\//;
+/** The folders of the services that serve `StateMachine`s, to handles and through the client port. */
+const UNTYPED_SERVICES = /^packages\/services\/src\/(bytes|clients)\//;
 
 /** Returns the start, and all that it leads to in the graph. */
 const reachedFrom = (graph: Graph, start: readonly string[]): Set<string> => {

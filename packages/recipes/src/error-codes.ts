@@ -27,4 +27,17 @@ export const errorCodes = {
    * What to do: Stop the work that the lock protects. Acquire the lock again before you go on.
    */
   LOCK_LOST: 'the lock is no longer held',
+  /**
+   * The map has refused an `expiresAt`. The group's agreed time is ahead of the clocks, so the key would expire much too early.
+   *
+   * What to do: Use `ttlMs` until the clocks have caught up, or stop the group's voters for as long as `facts.leadMs`
+   * (docs/recipes.md, "Dates and clocks").
+   */
+  CLOCK_AHEAD: 'the agreed time of the group is ahead of the clocks',
+  /**
+   * A worker has asked a queue for a job, on a copy, or on a node that runs with `performEffects: false`. `work` and `take` keep waiting.
+   *
+   * What to do: On a copy of production, purge production's jobs first. Then start the nodes with `--perform-effects`.
+   */
+  EFFECTS_OFF: 'effects are off on this node, so its queues hand out no jobs',
 } as const;

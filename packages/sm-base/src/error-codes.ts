@@ -136,6 +136,17 @@ export const errorCodes = {
    */
   NOT_DEPLOYED: 'not all nodes have this code yet',
 
+  // Clients
+  /**
+   * The caller may not make this call. `clients.authorize` refused it, the page's origin is not allowed, the machine
+   * offers its events only through feeds, the request came from another computer in plain text, or the call
+   * would bypass a member that a subclass of the map overrides.
+   *
+   * What to do: Use a token that has the right, add the origin to `clients.origins`, watch a feed, use TLS, or override
+   * the call, too. The message says which applies.
+   */
+  FORBIDDEN: 'this client may not make the call',
+
   // Failures inside a state machine
   /**
    * A state machine threw an error that Gaios cannot turn into a failed call. The group stalls on this node, and tries the

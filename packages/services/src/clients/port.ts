@@ -40,7 +40,8 @@ export class ClientPort {
     this.#options = options;
     this.#version = version;
     const log = new SparseLog({ clock, telemetry: runtime.telemetry });
-    const hooks = new Hooks(options, clock, log, runtime.services.keyedIds);
+    const { keyedIds, callRules } = runtime.services;
+    const hooks = new Hooks(options, clock, log, keyedIds, callRules.optIn);
     this.#parts = {
       clock,
       hooks,
