@@ -47,6 +47,7 @@ const BELOW_RUNTIME = [
   '@gaios/handles',
   '@gaios/machine',
   '@gaios/machine/caller',
+  '@gaios/machine/caller/internal',
   '@gaios/releases',
 ];
 
@@ -90,6 +91,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/client-base/node/internal',
     '@gaios/handles',
     '@gaios/machine/caller',
+    '@gaios/machine/caller/internal',
     '@gaios/proto/client',
     '@gaios/sm-base',
   ),

@@ -8,18 +8,18 @@ import {
   type Platform,
 } from '@gaios/client-base/internal';
 import type { HandleOptions } from '@gaios/handles/internal';
-import {
-  MachineHandles,
-  type AllGroupsHandle,
-  type AllGroupsOptionsOf,
-  type AnyMachine,
-  type Handle,
-  type HandleOptionsOf,
-  type KeylessMachine,
-  type KeylessOptionsOf,
-  type MachineClass,
-  type StrictClass,
+import type {
+  AllGroupsHandle,
+  AllGroupsOptionsOf,
+  AnyMachine,
+  Handle,
+  HandleOptionsOf,
+  KeylessMachine,
+  KeylessOptionsOf,
+  MachineClass,
+  StrictClass,
 } from '@gaios/machine/caller';
+import { MachineHandles } from '@gaios/machine/caller/internal';
 
 export interface Client extends BaseClient {
   /**

@@ -2,7 +2,8 @@
 
 import { decodeState, encodeValue } from '@gaios/codec';
 import { smIdOf, STRICT } from '@gaios/machine';
-import { MachineHandles, type MachineClass, type StrictClass } from '@gaios/machine/caller';
+import type { MachineClass, StrictClass } from '@gaios/machine/caller';
+import { MachineHandles } from '@gaios/machine/caller/internal';
 import { invalid, type CallerClock } from '@gaios/handles/internal';
 import type { EffectOutcome, EffectResultOf, EffectsOf } from '@gaios/machine/caller';
 import { whyLosesData, type ReleasedClass } from '@gaios/machine/internal';

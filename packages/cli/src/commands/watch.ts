@@ -62,7 +62,8 @@ export const registerWatch: Register = (parent, io) => {
         };
         await withClient(
           (client, where) =>
-            (hasSlots
+            // The handle of a StateMachine has no `watch`. Through the other handle, the node says why it has no events.
+            (hasSlots && watched.isView
               ? client.stateMachine(smId, where)
               : client.machine(smId, where)) as unknown as Watchable,
           flags,
