@@ -2,7 +2,6 @@
 
 import type {
   CleanUp,
-  HandleOptions,
   KeyedHandle,
   KeyedHandleOptions,
   ScanOptions,
