@@ -542,6 +542,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -609,6 +612,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -664,6 +670,12 @@ importers:
 
   packages/client:
     dependencies:
+      '@gaios/client-base':
+        specifier: workspace:*
+        version: link:../client-base
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -673,9 +685,6 @@ importers:
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.0
     devDependencies:
       '@types/react':
         specifier: ^19.3.4
@@ -689,6 +698,24 @@ importers:
       react-dom:
         specifier: ^19.3.1
         version: 19.3.1(react@19.3.1)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+
+  packages/client-base:
+    dependencies:
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
 
   packages/codec:
     dependencies:
@@ -758,7 +785,7 @@ importers:
         specifier: 'catalog:'
         version: 5.0.4
 
-  packages/machine:
+  packages/handles:
     dependencies:
       '@gaios/codec':
         specifier: workspace:*
@@ -766,6 +793,21 @@ importers:
       '@gaios/overload':
         specifier: workspace:*
         version: link:../overload
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+
+  packages/machine:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -821,6 +863,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -833,6 +878,9 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../releases
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
@@ -894,6 +942,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -933,9 +984,15 @@ importers:
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -968,6 +1025,22 @@ importers:
         specifier: ^4.6.7
         version: 4.6.7
 
+  packages/schemas:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+    devDependencies:
+      valibot:
+        specifier: ^1.6.0
+        version: 1.6.0(typescript@7.0.2)
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
   packages/services:
     dependencies:
       '@gaios/codec':
@@ -982,6 +1055,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -991,6 +1067,9 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../releases
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -1042,9 +1121,12 @@ importers:
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
-      '@gaios/machine':
+      '@gaios/handles':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../handles
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -1058,6 +1140,9 @@ importers:
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -1101,6 +1186,9 @@ importers:
       '@gaios/engine':
         specifier: workspace:*
         version: link:../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -1168,9 +1256,9 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
-      '@gaios/machine':
+      '@gaios/handles':
         specifier: workspace:*
-        version: link:../packages/machine
+        version: link:../packages/handles
       '@gaios/master':
         specifier: workspace:*
         version: link:../packages/master
@@ -1259,6 +1347,9 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../packages/handles
       '@gaios/machine':
         specifier: workspace:*
         version: link:../packages/machine

@@ -1,7 +1,7 @@
 /** `gaios watch`: prints the events of a machine, or the results of a view, whichever nodes fail (docs/typed/data.md). */
 
-import { EVENTS_WAIT_MS, isRejection, LIVE } from '@gaios/machine/caller';
-import type { LiveViewOf, WatchedEvent } from '@gaios/machine/caller';
+import { EVENTS_WAIT_MS, isRejection, LIVE, type LiveViewOf } from '@gaios/handles/internal';
+import type { WatchedEvent } from '@gaios/machine/caller';
 import type { Watcher } from '@gaios/machine/internal';
 import { parseArgument, toJson } from '@gaios/services/json/internal';
 import { printable } from '@gaios/sm-base';
@@ -62,7 +62,8 @@ export const registerWatch: Register = (parent, io) => {
         };
         await withClient(
           (client, where) =>
-            (hasSlots
+            // The handle of a StateMachine has no `watch`. Through the other handle, the node says why it has no events.
+            (hasSlots && watched.isView
               ? client.stateMachine(smId, where)
               : client.machine(smId, where)) as unknown as Watchable,
           flags,

@@ -4,7 +4,7 @@ import { encodeState, encodeValue } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { staticGroupsOf, STRICT } from '../protocol/classes.ts';
 import type { Entry, SwitchEntry } from '../protocol/entry-kinds.ts';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import { API_LEVEL } from '../protocol/features.ts';
 import type { MachineEffect, MachineMessage, StrictTimer } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';
@@ -16,7 +16,7 @@ import type { EffectMember, KeyFunction, Member, MemberOf, MessageMember, TimerM
 import type { Release, SwitchTrial, TrialOptions } from './releases.ts';
 import type { Changes, Operation, Rules } from './rules.ts';
 import type { Header, Store } from './store.ts';
-import { validate } from '../schemas/validate.ts';
+import { validate } from '@gaios/schemas/internal';
 
 /** The recipes have the smIds above this one. */
 export const RECIPES_ABOVE = 99_000_000;

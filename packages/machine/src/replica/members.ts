@@ -2,16 +2,16 @@
 
 import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
-import { invalid } from '../protocol/errors.ts';
+import { invalid } from '@gaios/handles/internal';
 import type { DefineFeed } from '../protocol/feeds.ts';
 import type {
   CommandContext,
   DefineCallable,
-  DefineView,
   DefineInternal,
-  Schema,
+  DefineView,
   ViewContext,
 } from '../protocol/members.ts';
+import type { Schema } from '@gaios/schemas/internal';
 import { callsNothing, isOwnFunction, ownFunction } from '../determinism/hangs.ts';
 
 type Handler = (...parameters: unknown[]) => unknown;

@@ -3,11 +3,11 @@
  * the first value of a handle. A replica of group 0 whose class has another number stalls (engine, `declarations.ts`).
  */
 
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { groupsEntry, keyGroupsOf } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
-import { OWN_WORK } from '../machines/upgrader.ts';
+import { OWN_WORK } from '../machines/asking.ts';
 
 /** How long a caller waits for group 0 before it does without, ms. */
 const ASK_MS = 500;

@@ -4,10 +4,11 @@
  */
 
 import type { Definition, MachineStatus, VersionRecord } from '@gaios/machine';
-import type { AttemptOptions } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/handles/internal';
 import type { SwitchTrial } from '@gaios/machine/internal';
 import type { Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
-import { OWN_WORK, type Called, type Upgrader } from '../machines/upgrader.ts';
+import { OWN_WORK } from '../machines/asking.ts';
+import type { Called, Upgrader } from '../machines/upgrader.ts';
 import { Switches } from '../releases/switches.ts';
 import type { ReleasedReplica, Targets } from '../releases/targets.ts';
 import { Upgrades } from './upgrades.ts';

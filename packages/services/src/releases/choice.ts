@@ -4,16 +4,15 @@
  */
 
 import { encodeState } from '@gaios/codec';
-import type { MachineTarget } from '@gaios/machine/caller';
+import type { MachineTarget } from '@gaios/handles/internal';
 import { highestCost } from '@gaios/machine/internal';
 import type { ServedGroup } from '@gaios/engine/internal';
 import type { ReleaseWait } from '../api/release-types.ts';
 import type { AllGroups } from '../machines/trials/all-groups.ts';
 import type { TrialRequests } from '../machines/trials/trial-requests.ts';
 import type { MachinesContext } from '../machines/context.ts';
-import { nodesInWords } from '../machines/peer-code.ts';
+import { nodesInWords, OWN_WORK } from '../machines/asking.ts';
 import type { Decision } from '../machines/requests.ts';
-import { OWN_WORK } from '../machines/upgrader.ts';
 import type { PeerReleases, ReleaseSurvey } from './peer-releases.ts';
 import { RELEASES_SM_ID, type RegistryEntry } from './registry.ts';
 import type { ReleasedMachines } from './released-machines.ts';
