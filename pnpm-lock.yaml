@@ -307,7 +307,7 @@ importers:
         version: link:../packages/checkpoint
       '@gaios/client':
         specifier: workspace:*
-        version: link:../packages/client
+        version: link:../packages/typed/client
       '@gaios/codec':
         specifier: workspace:*
         version: link:../packages/codec
@@ -319,19 +319,19 @@ importers:
         version: link:../examples/kv
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../packages/machine
+        version: link:../packages/typed/machine
       '@gaios/proto':
         specifier: workspace:*
         version: link:../proto
       '@gaios/recipes':
         specifier: workspace:*
-        version: link:../packages/recipes
+        version: link:../packages/typed/recipes
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../packages/sm-base
       '@gaios/sm-sqlite':
         specifier: workspace:*
-        version: link:../packages/sm-sqlite
+        version: link:../packages/typed/sm-sqlite
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../packages/storage-sqlite
@@ -373,10 +373,10 @@ importers:
     dependencies:
       '@gaios/client':
         specifier: workspace:*
-        version: link:../../packages/client
+        version: link:../../packages/typed/client
       '@gaios/sm-sqlite':
         specifier: workspace:*
-        version: link:../../packages/sm-sqlite
+        version: link:../../packages/typed/sm-sqlite
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -406,10 +406,10 @@ importers:
     dependencies:
       '@gaios/client':
         specifier: workspace:*
-        version: link:../../packages/client
+        version: link:../../packages/typed/client
       '@gaios/recipes':
         specifier: workspace:*
-        version: link:../../packages/recipes
+        version: link:../../packages/typed/recipes
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -419,9 +419,9 @@ importers:
 
   examples/kv:
     dependencies:
-      '@gaios/sm-sqlite':
+      '@gaios/sm-sqlite-base':
         specifier: workspace:*
-        version: link:../../packages/sm-sqlite
+        version: link:../../packages/sm-sqlite-base
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -438,6 +438,9 @@ importers:
         specifier: 3.0.0
         version: 3.0.0
     devDependencies:
+      '@gaios/sm-sqlite':
+        specifier: workspace:*
+        version: link:../../packages/typed/sm-sqlite
       '@gaios/testkit':
         specifier: workspace:*
         version: link:../../packages/testkit
@@ -459,9 +462,9 @@ importers:
 
   examples/store:
     dependencies:
-      '@gaios/client':
+      '@gaios/client-base':
         specifier: workspace:*
-        version: link:../../packages/client
+        version: link:../../packages/client-base
       gaios:
         specifier: workspace:*
         version: link:../../packages/node
@@ -472,6 +475,9 @@ importers:
         specifier: 'catalog:'
         version: 8.8.1
     devDependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../../packages/typed/client
       classic-level:
         specifier: ^3.0.0
         version: 3.0.0
@@ -480,7 +486,7 @@ importers:
     dependencies:
       '@gaios/recipes':
         specifier: workspace:*
-        version: link:../../packages/recipes
+        version: link:../../packages/typed/recipes
       express:
         specifier: ^5.3.0
         version: 5.3.0(supports-color@10.2.2)
@@ -547,7 +553,7 @@ importers:
         version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../typed/machine
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -599,7 +605,7 @@ importers:
         version: link:../checkpoint
       '@gaios/client':
         specifier: workspace:*
-        version: link:../client
+        version: link:../typed/client
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
@@ -617,7 +623,7 @@ importers:
         version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../typed/machine
       '@gaios/operations':
         specifier: workspace:*
         version: link:../operations
@@ -626,10 +632,10 @@ importers:
         version: link:../../proto
       '@gaios/recipes':
         specifier: workspace:*
-        version: link:../recipes
+        version: link:../typed/recipes
       '@gaios/releases':
         specifier: workspace:*
-        version: link:../releases
+        version: link:../typed/releases
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
@@ -666,41 +672,7 @@ importers:
     devDependencies:
       '@gaios/sm-sqlite':
         specifier: workspace:*
-        version: link:../sm-sqlite
-
-  packages/client:
-    dependencies:
-      '@gaios/client-base':
-        specifier: workspace:*
-        version: link:../client-base
-      '@gaios/handles':
-        specifier: workspace:*
-        version: link:../handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../machine
-      '@gaios/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      '@gaios/sm-base':
-        specifier: workspace:*
-        version: link:../sm-base
-    devDependencies:
-      '@types/react':
-        specifier: ^19.3.4
-        version: 19.3.4
-      happy-dom:
-        specifier: ^21.0.4
-        version: 21.0.4
-      react:
-        specifier: ^19.3.1
-        version: 19.3.1
-      react-dom:
-        specifier: ^19.3.1
-        version: 19.3.1(react@19.3.1)
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.0
+        version: link:../typed/sm-sqlite
 
   packages/client-base:
     dependencies:
@@ -797,43 +769,6 @@ importers:
         specifier: workspace:*
         version: link:../sm-base
 
-  packages/machine:
-    dependencies:
-      '@gaios/codec':
-        specifier: workspace:*
-        version: link:../codec
-      '@gaios/handles':
-        specifier: workspace:*
-        version: link:../handles
-      '@gaios/schemas':
-        specifier: workspace:*
-        version: link:../schemas
-      '@gaios/sm-base':
-        specifier: workspace:*
-        version: link:../sm-base
-    devDependencies:
-      '@types/lodash':
-        specifier: ^4.17.28
-        version: 4.17.28
-      '@types/ramda':
-        specifier: ^0.32.0
-        version: 0.32.0
-      date-fns:
-        specifier: ^4.4.0
-        version: 4.4.0
-      lodash:
-        specifier: ^4.18.1
-        version: 4.18.1
-      ramda:
-        specifier: ^0.32.0
-        version: 0.32.0
-      valibot:
-        specifier: ^1.6.0
-        version: 1.6.0(typescript@7.0.2)
-      zod:
-        specifier: ^4.6.7
-        version: 4.6.7
-
   packages/master:
     dependencies:
       '@gaios/core':
@@ -868,16 +803,16 @@ importers:
         version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../typed/machine
       '@gaios/operations':
         specifier: workspace:*
         version: link:../operations
       '@gaios/recipes':
         specifier: workspace:*
-        version: link:../recipes
+        version: link:../typed/recipes
       '@gaios/releases':
         specifier: workspace:*
-        version: link:../releases
+        version: link:../typed/releases
       '@gaios/schemas':
         specifier: workspace:*
         version: link:../schemas
@@ -895,7 +830,10 @@ importers:
         version: link:../sm-keyed
       '@gaios/sm-sqlite':
         specifier: workspace:*
-        version: link:../sm-sqlite
+        version: link:../typed/sm-sqlite
+      '@gaios/sm-sqlite-base':
+        specifier: workspace:*
+        version: link:../sm-sqlite-base
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../storage-sqlite
@@ -947,7 +885,7 @@ importers:
         version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../typed/machine
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
@@ -978,52 +916,6 @@ importers:
         version: 15.1.3
 
   packages/overload: {}
-
-  packages/recipes:
-    dependencies:
-      '@gaios/codec':
-        specifier: workspace:*
-        version: link:../codec
-      '@gaios/handles':
-        specifier: workspace:*
-        version: link:../handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../machine
-      '@gaios/schemas':
-        specifier: workspace:*
-        version: link:../schemas
-      '@gaios/sm-base':
-        specifier: workspace:*
-        version: link:../sm-base
-      croner:
-        specifier: 'catalog:'
-        version: 11.2.0
-
-  packages/releases:
-    dependencies:
-      '@exodus/bytes':
-        specifier: 'catalog:'
-        version: 1.16.0(@noble/hashes@2.5.1)
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../machine
-      '@gaios/sm-base':
-        specifier: workspace:*
-        version: link:../sm-base
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
-    devDependencies:
-      date-fns:
-        specifier: ^4.4.0
-        version: 4.4.0
-      lodash:
-        specifier: ^4.18.1
-        version: 4.18.1
-      zod:
-        specifier: ^4.6.7
-        version: 4.6.7
 
   packages/schemas:
     dependencies:
@@ -1060,13 +952,13 @@ importers:
         version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../typed/machine
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
       '@gaios/releases':
         specifier: workspace:*
-        version: link:../releases
+        version: link:../typed/releases
       '@gaios/schemas':
         specifier: workspace:*
         version: link:../schemas
@@ -1135,17 +1027,11 @@ importers:
         specifier: ^4.6.7
         version: 4.6.7
 
-  packages/sm-sqlite:
+  packages/sm-sqlite-base:
     dependencies:
-      '@gaios/codec':
-        specifier: workspace:*
-        version: link:../codec
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../machine
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -1155,10 +1041,6 @@ importers:
       better-sqlite3:
         specifier: link:../../scripts/better-sqlite3
         version: link:../../scripts/better-sqlite3
-    devDependencies:
-      drizzle-orm:
-        specifier: 0.45.4
-        version: 0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@scripts+better-sqlite3)(kysely@0.28.21)
 
   packages/storage-sqlite:
     dependencies:
@@ -1173,7 +1055,7 @@ importers:
     dependencies:
       '@gaios/client':
         specifier: workspace:*
-        version: link:../client
+        version: link:../typed/client
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
@@ -1191,7 +1073,7 @@ importers:
         version: link:../handles
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../machine
+        version: link:../typed/machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../master
@@ -1200,7 +1082,7 @@ importers:
         version: link:../../proto
       '@gaios/releases':
         specifier: workspace:*
-        version: link:../releases
+        version: link:../typed/releases
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
@@ -1244,6 +1126,151 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+
+  packages/typed/client:
+    dependencies:
+      '@gaios/client-base':
+        specifier: workspace:*
+        version: link:../../client-base
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+    devDependencies:
+      '@types/react':
+        specifier: ^19.3.4
+        version: 19.3.4
+      happy-dom:
+        specifier: ^21.0.4
+        version: 21.0.4
+      react:
+        specifier: ^19.3.1
+        version: 19.3.1
+      react-dom:
+        specifier: ^19.3.1
+        version: 19.3.1(react@19.3.1)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+
+  packages/typed/machine:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../../schemas
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+    devDependencies:
+      '@types/lodash':
+        specifier: ^4.17.28
+        version: 4.17.28
+      '@types/ramda':
+        specifier: ^0.32.0
+        version: 0.32.0
+      date-fns:
+        specifier: ^4.4.0
+        version: 4.4.0
+      lodash:
+        specifier: ^4.18.1
+        version: 4.18.1
+      ramda:
+        specifier: ^0.32.0
+        version: 0.32.0
+      valibot:
+        specifier: ^1.6.0
+        version: 1.6.0(typescript@7.0.2)
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
+  packages/typed/recipes:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../../schemas
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+      croner:
+        specifier: 'catalog:'
+        version: 11.2.0
+
+  packages/typed/releases:
+    dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.5.1)
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+    devDependencies:
+      date-fns:
+        specifier: ^4.4.0
+        version: 4.4.0
+      lodash:
+        specifier: ^4.18.1
+        version: 4.18.1
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
+  packages/typed/sm-sqlite:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+      '@gaios/sm-sqlite-base':
+        specifier: workspace:*
+        version: link:../../sm-sqlite-base
+      '@gaios/storage-sqlite':
+        specifier: workspace:*
+        version: link:../../storage-sqlite
+      better-sqlite3:
+        specifier: link:../../../scripts/better-sqlite3
+        version: link:../../../scripts/better-sqlite3
+    devDependencies:
+      drizzle-orm:
+        specifier: 0.45.4
+        version: 0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@scripts+better-sqlite3)(kysely@0.28.21)
 
   proto:
     dependencies:
@@ -1298,7 +1325,7 @@ importers:
         version: link:../../packages/cli
       '@gaios/client':
         specifier: workspace:*
-        version: link:../../packages/client
+        version: link:../../packages/typed/client
       '@gaios/config-sm':
         specifier: workspace:*
         version: link:../../packages/config-sm
@@ -1316,7 +1343,7 @@ importers:
         version: link:../../packages/sm-base
       '@gaios/sm-sqlite':
         specifier: workspace:*
-        version: link:../../packages/sm-sqlite
+        version: link:../../packages/typed/sm-sqlite
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../../packages/storage-sqlite
@@ -1337,7 +1364,7 @@ importers:
         version: link:../packages/cli
       '@gaios/client':
         specifier: workspace:*
-        version: link:../packages/client
+        version: link:../packages/typed/client
       '@gaios/codec':
         specifier: workspace:*
         version: link:../packages/codec
@@ -1352,7 +1379,7 @@ importers:
         version: link:../packages/handles
       '@gaios/machine':
         specifier: workspace:*
-        version: link:../packages/machine
+        version: link:../packages/typed/machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../packages/master
@@ -1361,10 +1388,10 @@ importers:
         version: link:../proto
       '@gaios/recipes':
         specifier: workspace:*
-        version: link:../packages/recipes
+        version: link:../packages/typed/recipes
       '@gaios/releases':
         specifier: workspace:*
-        version: link:../packages/releases
+        version: link:../packages/typed/releases
       '@gaios/services':
         specifier: workspace:*
         version: link:../packages/services
@@ -1373,7 +1400,7 @@ importers:
         version: link:../packages/sm-base
       '@gaios/sm-sqlite':
         specifier: workspace:*
-        version: link:../packages/sm-sqlite
+        version: link:../packages/typed/sm-sqlite
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../packages/storage-sqlite

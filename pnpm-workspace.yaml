@@ -1,5 +1,6 @@
 packages:
   - packages/*
+  - packages/typed/*
   - proto
   - examples/*
   - bench
@@ -49,7 +50,7 @@ catalog:
   # npm chooses by `engines`. Version 13 needs no compiler, but Node.js 22.
   better-sqlite3: ^12.11.1 || ^13.2.0
   commander: 14.0.3
-  # Handlers use it, so another version may change what a log means (packages/recipes/src/machines/parts/cron.ts).
+  # Handlers use it, so another version may change what a log means (packages/typed/recipes/src/machines/parts/cron.ts).
   croner: 11.2.0
   csv-parse: ^7.0.3
   # Another version may bundle the same code differently, which makes it another release.

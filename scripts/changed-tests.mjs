@@ -72,8 +72,9 @@ const commitOf = (cwd, name) => {
   return commit.trim();
 };
 
-/** A folder is one inside packages/, examples/ or test/, or else one at the root. */
-const folderOf = (path) => /^((?:packages|examples|test)\/[^/]+|[^/]+)\//.exec(path)?.[1] ?? '.';
+/** A folder is one inside packages/, packages/typed/, examples/ or test/, or else one at the root. */
+const folderOf = (path) =>
+  /^((?:packages\/typed|packages|examples|test)\/[^/]+|[^/]+)\//.exec(path)?.[1] ?? '.';
 
 /** The subject of `packages/engine/src/peers/liveness.ts` is `peers`. A file that is in no subfolder of `src` or `test` has none. */
 const subjectOf = (path) => /^\/(?:src|test)\/([^/]+)\//.exec(path.slice(folderOf(path).length))?.[1];

@@ -24,7 +24,7 @@ const pack = async (folder, destination) => {
   keep(dist, ['packages']);
   keep(join(dist, 'packages'), PACKAGES);
   const { name, version, description, license, type, engines, publishConfig } = manifestOf(
-    join(root, 'packages/client'),
+    join(root, 'packages/typed/client'),
   );
   const exports = JSON.parse(
     JSON.stringify(publishConfig.exports).replaceAll('./dist/', './dist/packages/client/dist/'),
@@ -40,7 +40,7 @@ const pack = async (folder, destination) => {
   const manifest = { name, version, description, license, type, engines, exports, dependencies };
   writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest, undefined, 2));
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
-  copyFileSync(join(root, 'packages/client/README.md'), join(folder, 'README.md'));
+  copyFileSync(join(root, 'packages/typed/client/README.md'), join(folder, 'README.md'));
   const options = { cwd: folder, encoding: 'utf8' };
   return join(
     destination,

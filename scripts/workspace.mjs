@@ -24,9 +24,12 @@ export const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'pack
 /** The entries that users get. The workspace may have more, for its own use. */
 export const publishedExports = (manifest) => manifest.publishConfig?.exports ?? manifest.exports ?? {};
 
+const foldersIn = (parent) =>
+  existsSync(join(root, parent)) ? readdirSync(join(root, parent)).map((name) => join(parent, name)) : [];
+
 /** The folders of the packages that users install. */
 export const publishedFolders = () =>
-  ['proto', ...readdirSync(join(root, 'packages')).map((name) => join('packages', name))]
+  ['proto', ...foldersIn('packages'), ...foldersIn('packages/typed')]
     .map((folder) => join(root, folder))
     .filter((folder) => existsSync(join(folder, 'package.json')) && !manifestOf(folder).private);
 

@@ -13,8 +13,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { buildRelease } from '../packages/releases/src/build.ts';
-import { unpackRelease } from '../packages/releases/src/pack.ts';
+import { buildRelease } from '../packages/typed/releases/src/build.ts';
+import { unpackRelease } from '../packages/typed/releases/src/pack.ts';
 import { TestCluster } from '../packages/testkit/src/cluster.ts';
 import { codeBlocks, root } from './install/project.ts';
 
@@ -96,7 +96,7 @@ test('the guide runs, and a generated rebuild keeps the rows of child tables', a
   await cluster.close();
 
   write('package.json', '{ "type": "module" }');
-  const register = join(root, 'packages/releases/dist/register.js');
+  const register = join(root, 'packages/typed/releases/dist/register.js');
   const script = "import('./drizzle/migrations.js').then((all) => console.log(all.default.migrations.m0001))";
   expect(
     String(execFileSync(process.execPath, ['--import', register, '-e', script], { cwd: folder })),

@@ -42,7 +42,7 @@ const ANNOTATIONS = [
   [/(execute\(\w+, \{.*?\})\)/g, "$1: import('gaios/engine').ExecuteContext<any>)"],
   ['(TILL, {})', '(TILL, {} as { before?: number })'],
   ['const nodes = [1', "const nodes: import('gaios/engine').NodeAddress[] = [1"],
-  ['gaios/client', join(root, 'packages/client/dist/index.js')],
+  ['gaios/client', join(root, 'packages/typed/client/dist/index.js')],
 ] as const;
 
 test('the programs of the guide compile as strict TypeScript', async () => {
@@ -90,7 +90,7 @@ test.each([
       dev.stdout.resume();
       const client = codeBlocks('docs/engine.md', 'js')
         .at(-1)
-        .replace('gaios/client', join(root, 'packages/client/dist/index.js'))
+        .replace('gaios/client', join(root, 'packages/typed/client/dist/index.js'))
         .replace(/connect\('.*'\)/, `connect('${nodes[0].clients}')`);
       project.write('client.mjs', change(client));
       expect(await project.run('node client.mjs')).toEqual(printed);

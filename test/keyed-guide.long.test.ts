@@ -24,7 +24,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** In the workspace, these entries of `gaios` are packages of their own. */
 const ENTRIES = {
-  'gaios/client': 'client/dist/index.js',
+  'gaios/client': 'typed/client/dist/index.js',
   'gaios/testkit': 'testkit/dist/index.js',
   'gaios/testkit/sim': 'testkit/dist/sim/index.js',
 };

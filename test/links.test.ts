@@ -94,7 +94,7 @@ test('the table of contents has every page of the manual once, in the form that 
   expect(counts).toEqual(pages.map((page) => [page, 1]));
 });
 
-const PAGE = String.raw`(docs/[\w/-]+\.md|(?:packages/[\w-]+|verify|deploy/helm/gaios)/README\.md|ARCHITECTURE\.md|CHANGELOG\.md|CONTRIBUTING\.md)`;
+const PAGE = String.raw`(docs/[\w/-]+\.md|(?:packages/(?:typed/)?[\w-]+|verify|deploy/helm/gaios)/README\.md|ARCHITECTURE\.md|CHANGELOG\.md|CONTRIBUTING\.md)`;
 const REFERENCE = new RegExp(String.raw`(?:"([^"\n]+)" in )?\b${PAGE}(?:, "([^"]+)"|#([\w-]+))?`, 'g');
 
 /** A comment or a message names a heading before or after its page, and may wrap anywhere. */

@@ -9,8 +9,13 @@ import { ADVICE, ONLY_SHOW, PARTS, type Advice } from './list.ts';
 const packages = join(root, 'packages');
 const entries: [string, Advice][] = Object.entries(ADVICE);
 
+const names = [
+  ...readdirSync(packages),
+  ...readdirSync(join(packages, 'typed')).map((name) => `typed/${name}`),
+];
+
 const filesIn = (folder: string): string[] =>
-  readdirSync(packages).flatMap((name) =>
+  names.flatMap((name) =>
     readdirSync(join(packages, name)).includes(folder)
       ? readdirSync(join(packages, name, folder), { recursive: true, encoding: 'utf8' })
           .filter((path) => path.endsWith('.ts'))
@@ -25,7 +30,7 @@ const textOf = (file: string): string => readFileSync(join(packages, file), 'utf
  * `restore` and the plan of a repair to those who run a command.
  */
 const isOfNode = (file: string): boolean =>
-  !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|releases|backups\/src\/restore)\//.test(file) &&
+  !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|typed\/releases|backups\/src\/restore)\//.test(file) &&
   file !== 'operations/src/repair/plan.ts' &&
   (!file.startsWith('cli/') || file.startsWith('cli/src/machine/'));
 

@@ -77,7 +77,10 @@ export const ADVICE = {
     says: 'make the hash faster',
   },
   'handler given up': { file: 'services/src/skips/skip-filter.ts', says: 'gaios machine skip' },
-  'handler refused': { file: 'machine/src/replica/skips.ts', says: 'an operator has refused its calls' },
+  'handler refused': {
+    file: 'typed/machine/src/replica/skips.ts',
+    says: 'an operator has refused its calls',
+  },
 
   // Versions and releases
   'upgrade held': { file: report, says: 'is held. Release it with' },

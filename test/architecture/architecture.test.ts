@@ -39,9 +39,10 @@ describe('ARCHITECTURE.md', () => {
       ({ path }) => /^packages\/(?!cli\/).*\/src\/.*(?=\/)/.exec(path) ?? [],
     );
     const unnamed = [...new Set(folders)].filter((folder) => {
-      const name = folder.split('/')[1];
+      const [owner = ''] = folder.split('/src/');
+      const name = posix.basename(owner);
       const entry = new RegExp(`^(- \\*\\*|\\| in )\`${name}\`.*(\\n[ |].*)*`, 'm').exec(page)?.[0] ?? '';
-      return !(entry + read(`packages/${name}/README.md`)).includes(`${posix.basename(folder)}/\``);
+      return !(entry + read(`${owner}/README.md`)).includes(`${posix.basename(folder)}/\``);
     });
     expect(unnamed).toEqual([]);
   });

@@ -7,7 +7,7 @@ import type { SourceFile } from './source-file.ts';
 
 /** The log's store deletes only what a write tells it to, and backups and restores have rules of their own. */
 const NODE =
-  /^packages\/(checkpoint|engine|autopilot|threads|transport-ws\/src\/certificates|services|sm-folder|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
+  /^packages\/(checkpoint|engine|autopilot|threads|transport-ws\/src\/certificates|services|sm-folder|sm-sqlite-base|typed\/(sm-sqlite|serving|plugin)|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
 
 const DELETING = [
   'rm()',
@@ -51,13 +51,13 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'operations/repair/pending',
     'services/skips/ledger-file',
     'services/machines/trials/markers',
-    'sm-sqlite/base/read-only',
-    'sm-sqlite/checkpoints/copying',
-    'sm-sqlite/checkpoints/examine-open',
-    'sm-sqlite/checkpoints/installing',
-    'sm-sqlite/checkpoints/pin',
-    'sm-sqlite/purge/shrinking',
-    ...inFile('sm-sqlite/group-state', '#removeFiles', 'shrink'),
+    'sm-sqlite-base/base/read-only',
+    'sm-sqlite-base/checkpoints/copying',
+    'sm-sqlite-base/checkpoints/examine-open',
+    'sm-sqlite-base/checkpoints/installing',
+    'sm-sqlite-base/checkpoints/pin',
+    'sm-sqlite-base/purge/shrinking',
+    ...inFile('sm-sqlite-base/group-state', '#removeFiles', 'shrink'),
   ],
   'carries out what its caller has asked the gate for': [
     'checkpoint/adapters/node-files',
@@ -69,9 +69,9 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     ...inFile('engine/execution/installation', 'start'),
     ...inFile('engine/runtime/group-lifecycle', 'outlast', 'drop'),
     ...inFile('sm-folder/store-folder', 'replaceStore', 'removeLeftovers', 'remove'),
-    ...inFile('sm-sqlite/group-state', '#replaceBy'),
-    ...inFile('sm-sqlite/sqlite-state-machine', 'removeGroup'),
-    'sm-sqlite/database/folder',
+    ...inFile('sm-sqlite-base/group-state', '#replaceBy'),
+    ...inFile('sm-sqlite-base/sqlite-state-machine', 'removeGroup'),
+    'sm-sqlite-base/database/folder',
   ],
 };
 
@@ -81,7 +81,7 @@ export const deletionsPassTheGate = ({ files }: { readonly files: readonly Sourc
   files
     .filter(({ path }) => NODE.test(path))
     .flatMap(({ path, methods, outside }) => {
-      const file = path.replace(/^packages\/([^/]+)\/src\/(.*)\.ts$/, '$1/$2');
+      const file = path.replace(/^packages\/(.+?)\/src\/(.*)\.ts$/, '$1/$2');
       return [...methods, ['(functions)', outside] as const]
         .filter(
           ([name, uses]) =>

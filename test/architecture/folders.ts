@@ -11,7 +11,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     cluster: ['.'],
     'built-in': [],
     gen: [],
-    '.': ['gen', 'util', 'queues', 'reads', 'space', 'cluster', 'built-in'],
+    databases: ['.'],
+    '.': ['util', 'queues', 'reads', 'space', 'cluster', 'built-in', 'gen', 'databases'],
   },
   'packages/transport-ws/src': {
     frames: ['.'],
@@ -265,7 +266,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     slots: ['protocol', '.'],
     '.': ['protocol', 'sessions', 'slots'],
   },
-  'packages/machine/src': {
+  'packages/typed/machine/src': {
     protocol: [],
     determinism: ['protocol'],
     transaction: ['protocol', 'hashes'],
@@ -293,7 +294,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'handle',
     ],
   },
-  'packages/recipes/src': {
+  'packages/typed/recipes/src': {
     shared: [],
     'machines/parts': [],
     'machines/replay': ['shared', 'machines/parts', 'machines'],
@@ -301,6 +302,17 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'callers/link': ['machines'],
     callers: ['shared', 'machines', 'machines/replay', 'callers/link'],
     '.': ['shared', 'machines', 'machines/replay', 'callers', 'callers/link'],
+  },
+  'packages/sm-sqlite-base/src': {
+    base: [],
+    hashes: ['base'],
+    'sql/replay': ['sql'],
+    purge: ['base', 'database'],
+    sql: ['base', 'sql/replay'],
+    tables: ['base', 'sql'],
+    checkpoints: ['base', 'sql', 'database'],
+    database: ['base', 'sql', 'tables'],
+    '.': ['base', 'hashes', 'sql', 'tables', 'purge', 'database', 'checkpoints'],
   },
   'packages/core/src': {
     util: [],
@@ -583,7 +595,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     server: ['resp', 'store', 'commands'],
     '.': ['resp', 'machine', 'store', 'commands', 'server'],
   },
-  'packages/releases/src': {
+  'packages/typed/releases/src': {
     globals: [],
     '.': ['globals'],
   },
@@ -596,17 +608,13 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     transfer: ['base', 'retention', 'store'],
     '.': ['base', 'adapters', 'store', 'creation', 'retention', 'transfer'],
   },
-  'packages/sm-sqlite/src': {
-    base: [],
-    sql: ['base', 'sql/replay'],
-    'sql/replay': ['sql'],
-    hashes: ['base'],
-    tables: ['base', 'sql'],
-    database: ['base', 'sql', 'tables'],
-    checkpoints: ['base', 'sql', 'tables', 'database'],
-    purge: ['base', 'database'],
-    drizzle: ['base'],
-    '.': ['base', 'sql', 'hashes', 'tables', 'database', 'checkpoints', 'purge', 'drizzle'],
+  'packages/typed/sm-sqlite/src': {
+    sql: [],
+    tables: ['sql'],
+    checkpoints: ['tables'],
+    purge: [],
+    drizzle: [],
+    '.': ['tables', 'checkpoints', 'purge', 'drizzle'],
   },
   'packages/cli/src': {
     admin: ['.'],

@@ -99,7 +99,7 @@ const broken: readonly (readonly [string, Sources])[] = [
   [MEMBERS, { 'packages/engine/src/directory/all-groups.ts': `api.showMembership(0);` }],
   [GATE, runtime(`class X { a() { mayDelete(); } #b() { this.#group.replica.truncate(1); } }`)],
   [GATE, checkpoint(`const x = () => store.files.remove(path);`)],
-  [GATE, { 'packages/sm-sqlite/src/x.ts': 'rmSync(path);' }],
+  [GATE, { 'packages/typed/sm-sqlite/src/x.ts': 'rmSync(path);' }],
   [OPERATED, { 'packages/operations/src/x.ts': 'let group: Group;' }],
   [OPERATED, { 'packages/backups/src/x.ts': 'let group: Group;' }],
   [COMMANDS, { 'packages/cli/src/log/x.ts': "parent.command('log').description('');" }],
@@ -169,7 +169,7 @@ const kept: readonly (readonly [string, Sources])[] = [
   [
     UNTYPED,
     {
-      'packages/client/src/x.ts': TYPED_VALUE,
+      'packages/typed/client/src/x.ts': TYPED_VALUE,
       'proto/src/x.ts': `import { x } from '@gaios/handles/internal';`,
     },
   ],

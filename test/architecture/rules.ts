@@ -58,7 +58,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/codec': pure('@gaios/codec', '@gaios/sm-base'),
   'packages/schemas': impure('@gaios/schemas', '@gaios/codec', '@gaios/sm-base'),
   'packages/handles': impure('@gaios/handles', '@gaios/codec', '@gaios/overload', '@gaios/sm-base'),
-  'packages/machine': impure(
+  'packages/typed/machine': impure(
     '@gaios/machine',
     '@gaios/codec',
     '@gaios/schemas',
@@ -85,7 +85,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/proto/client',
     '@gaios/sm-base',
   ),
-  'packages/client': impure(
+  'packages/typed/client': impure(
     '@gaios/client',
     '@gaios/client-base',
     '@gaios/client-base/node/internal',
@@ -96,8 +96,17 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/sm-base',
   ),
   'packages/storage-sqlite': impure('@gaios/storage-sqlite', '@gaios/sm-base'),
-  'packages/sm-sqlite': impure(
+  'packages/sm-sqlite-base': impure(
+    '@gaios/sm-sqlite-base',
+    '@gaios/sm-base',
+    '@gaios/codec',
+    '@gaios/handles',
+    '@gaios/storage-sqlite',
+  ),
+  'packages/typed/sm-sqlite': impure(
     '@gaios/sm-sqlite',
+    '@gaios/sm-sqlite-base',
+    '@gaios/sm-sqlite-base/connection/internal',
     '@gaios/sm-base',
     '@gaios/codec',
     '@gaios/handles',
@@ -114,7 +123,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/handles',
   ),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
-  'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
+  'packages/typed/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
   'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/overload', '@gaios/transport-ws'),
   'packages/threads': impure('@gaios/threads', '@gaios/sm-base', '@gaios/checkpoint', '@gaios/engine'),
   'packages/autopilot': impure('@gaios/autopilot', ...BELOW_ENGINE, '@gaios/engine'),
@@ -153,13 +162,14 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/backups',
     '@gaios/backups/restore/internal',
     '@gaios/backups/util/internal',
+    '@gaios/sm-sqlite-base',
     // A release may import these two, so the node provides them.
     '@gaios/sm-sqlite',
     '@gaios/recipes',
   ),
   // The page runs in a browser. It takes only the types of the node's answers.
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
-  'packages/recipes': impure(
+  'packages/typed/recipes': impure(
     '@gaios/recipes',
     '@gaios/codec',
     '@gaios/schemas',
@@ -206,8 +216,8 @@ export const layers: Readonly<Record<string, Layer>> = {
   'examples/echo': impure('echo', 'gaios/engine'),
   'examples/election': impure('election', 'gaios/engine'),
   'examples/jobs': impure('jobs', 'gaios', '@gaios/client', '@gaios/recipes', '@gaios/recipes/client'),
-  'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios/engine'),
-  'examples/store': impure('store', 'gaios/engine', '@gaios/client'),
+  'examples/kv': impure('kv', '@gaios/sm-sqlite-base', 'gaios/engine'),
+  'examples/store': impure('store', 'gaios/engine', '@gaios/client-base'),
   'examples/web': impure('web', 'gaios', '@gaios/recipes'),
   verify: impure(
     '@gaios/verify',
@@ -215,9 +225,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     ...BELOW_RUNTIME,
     'gaios',
     'gaios/internal',
+    'gaios/engine',
     'gaios/migrate',
     '@gaios/cli',
     '@gaios/storage-sqlite',
+    '@gaios/sm-sqlite-base',
     '@gaios/sm-sqlite',
     '@gaios/testkit',
     '@gaios/testkit/cluster',
@@ -231,6 +243,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/bench',
     ...BELOW_RUNTIME,
     '@gaios/storage-sqlite',
+    '@gaios/sm-sqlite-base',
     '@gaios/sm-sqlite',
     '@gaios/sm-sqlite/drizzle',
     '@gaios/transport-ws',
@@ -266,7 +279,7 @@ const packageOf = (specifier: string): string =>
  */
 const COMPUTED_IMPORTS = new Set([
   'bench/src/wide/row.ts',
-  'packages/releases/src/bundle.ts',
+  'packages/typed/releases/src/bundle.ts',
   'packages/cli/src/module/machines-module.ts',
   'verify/src/mutation/loader.ts',
   'verify/src/worlds/main.ts',
@@ -463,11 +476,11 @@ export const packageGraph = ({ files }: Workspace): Graph =>
 export const noPackageCycles: Rule = (workspace) => cyclesIn(packageGraph(workspace));
 
 /** The packages of typed machines. */
-const TYPED = ['machine', 'recipes', 'releases', 'sm-sqlite'].map((name) => `packages/${name}`);
+const TYPED = ['machine', 'recipes', 'releases', 'sm-sqlite'].map((name) => `packages/typed/${name}`);
 
 /** The packages that run or call a `StateMachine`, and that need no typed machine for that. */
 const UNTYPED =
-  /^(proto|packages\/(engine|autopilot|threads|sm-folder|sm-keyed|schemas|handles|client-base))$/;
+  /^(proto|packages\/(engine|autopilot|threads|sm-folder|sm-keyed|sm-sqlite-base|schemas|handles|client-base))$/;
 
 /** The folders of the services that serve `StateMachine`s, to handles and through the client port. */
 const UNTYPED_SERVICES = /^packages\/services\/src\/(bytes|clients)\//;

@@ -9,12 +9,12 @@ import { packageFolders, root } from './workspace.ts';
 const EXCEPTIONS = [
   'packages/codec/test/support.ts',
   'packages/core/test/support.ts',
-  'packages/releases/test/project.ts',
+  'packages/typed/releases/test/project.ts',
   'packages/services/test/releases/fleet.ts',
-  'packages/sm-sqlite/test/support/each-option.ts',
-  'packages/sm-sqlite/test/support/numbers.ts',
-  'packages/sm-sqlite/test/support/released-log.ts',
-  'packages/sm-sqlite/test/support/strict-log.ts',
+  'packages/typed/sm-sqlite/test/support/each-option.ts',
+  'packages/typed/sm-sqlite/test/support/numbers.ts',
+  'packages/typed/sm-sqlite/test/support/released-log.ts',
+  'packages/typed/sm-sqlite/test/support/strict-log.ts',
   'packages/transport-ws/test/support.ts',
 ];
 

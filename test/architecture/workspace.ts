@@ -10,9 +10,14 @@ export const root = fileURLToPath(new URL('../../', import.meta.url));
 const foldersIn = (parent: string): string[] => readdirSync(root + parent).map((name) => `${parent}/${name}`);
 
 export const packageFolders = (): string[] =>
-  [...foldersIn('packages'), ...foldersIn('examples'), 'proto', 'bench', 'verify'].filter((folder) =>
-    existsSync(`${root}${folder}/package.json`),
-  );
+  [
+    ...foldersIn('packages'),
+    ...foldersIn('packages/typed'),
+    ...foldersIn('examples'),
+    'proto',
+    'bench',
+    'verify',
+  ].filter((folder) => existsSync(`${root}${folder}/package.json`));
 
 const sourcesOf = (folder: string): SourceFile[] =>
   readdirSync(`${root}${folder}/src`, { recursive: true, encoding: 'utf8' })

@@ -3,8 +3,8 @@
  * output is synchronous, so a killed client has printed each call that it began.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CallError, connect } from '../../packages/client/dist/index.js';
-import { Locks, Queue, ReplicatedMap } from '../../packages/recipes/dist/client.js';
+import { CallError, connect } from '../../packages/typed/client/dist/index.js';
+import { Locks, Queue, ReplicatedMap } from '../../packages/typed/recipes/dist/client.js';
 
 const [name, address] = process.argv.slice(2);
 /** Microseconds on the clock that all processes of a machine share. */

@@ -5,8 +5,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { connect, type Client } from '../../packages/client/src/index.ts';
-import { Locks, Queue, ReplicatedMap } from '../../packages/recipes/src/client.ts';
+import { connect, type Client } from '../../packages/typed/client/src/index.ts';
+import { Locks, Queue, ReplicatedMap } from '../../packages/typed/recipes/src/client.ts';
 import {
   callsOf,
   exactlyOnce,

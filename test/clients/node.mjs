@@ -1,6 +1,6 @@
 /** `node.mjs OPTIONS`: a node with the recipes. It prints each leader that it learns of. */
 import { Node } from '../../packages/node/dist/index.js';
-import { LockMachine, MapMachine, QueueMachine } from '../../packages/recipes/dist/index.js';
+import { LockMachine, MapMachine, QueueMachine } from '../../packages/typed/recipes/dist/index.js';
 
 process.on('disconnect', () => process.exit());
 

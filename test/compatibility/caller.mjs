@@ -2,15 +2,15 @@
  * A client that was written against 0.3.0, and runs unchanged on any build: `caller.mjs CHECKOUT OPTIONS`. It signs in as
  * its subject, uses every wallet, and records what it is told (`callers.ts`). No call may fail because of the nodes.
  */
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { answerParent } from './parent.mjs';
 import { sent, shown } from './values.mjs';
+import { inTypedPackage } from './packages.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
 const { subject, addresses, wallets } = JSON.parse(optionsJson);
-const { connect } = await import(pathToFileURL(join(checkout, 'packages/client/dist/index.js')).href);
+const { connect } = await import(pathToFileURL(inTypedPackage(checkout, 'client/dist/index.js')).href);
 
 const client = await connect(addresses, { token: subject, timeoutMs: 120_000 });
 

@@ -2,14 +2,14 @@
  * A client of the engine template that runs on any build since 0.11.0: `chat-client.mjs CHECKOUT OPTIONS`. It posts to each of
  * its rooms, which nobody else uses, and reads each message back.
  */
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { answerParent } from './parent.mjs';
+import { inTypedPackage } from './packages.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
 const { rooms, addresses, pauseMs } = JSON.parse(optionsJson);
-const { connect } = await import(pathToFileURL(join(checkout, 'packages/client/dist/index.js')).href);
+const { connect } = await import(pathToFileURL(inTypedPackage(checkout, 'client/dist/index.js')).href);
 
 const [MESSAGES, PRESENCE] = [1, 2];
 const encode = (operation) => Buffer.from(JSON.stringify(operation));

@@ -6,6 +6,7 @@ import { devAuthorization, ServerProcess } from '@gaios/test-harness/server-proc
 import { freeDevPort, freePorts } from '../support/ports.ts';
 import { SECRET } from './ledgers-service.ts';
 import { alone, EAGER_CLEANING, gaios, Service } from './processes.ts';
+import { inTypedPackage } from './packages.mjs';
 
 export const [DIARY, PREVIEWS] = [10, 11];
 
@@ -20,7 +21,7 @@ export const buildEdition = async (
 ): Promise<void> => {
   const folder = `${project}-source-${edition}`;
   for (const each of [folder, project]) mkdirSync(each, { recursive: true });
-  symlinkSync(join(checkout, 'packages/sm-sqlite/node_modules'), join(folder, 'node_modules'));
+  symlinkSync(inTypedPackage(checkout, 'sm-sqlite/node_modules'), join(folder, 'node_modules'));
   const source = readFileSync(new URL(file, import.meta.url), 'utf8');
   const module = join(folder, file);
   writeFileSync(module, source.replace('const EDITION = 1;', `const EDITION = ${edition};`));

@@ -2,15 +2,15 @@
  * A client of the recipes that runs on any build since 0.11.0: `recipes-client.mjs CHECKOUT OPTIONS`. It holds a lock from its
  * start to its end. Meanwhile it counts in the map, takes turns at another lock, and adds and takes jobs. A failed call ends it.
  */
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { answerParent } from './parent.mjs';
+import { inTypedPackage } from './packages.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
 const { name, addresses } = JSON.parse(optionsJson);
 
-const load = (path) => import(pathToFileURL(join(checkout, 'packages', path)).href);
+const load = (path) => import(pathToFileURL(inTypedPackage(checkout, path)).href);
 const { connect } = await load('client/dist/index.js');
 const { Locks, Queue, ReplicatedMap } = await load('recipes/dist/client.js');
 

@@ -72,7 +72,9 @@ export const expectWholeTexts = async (dataDir) => {
   expect([service.faults, warnings]).toEqual([[], []]);
   await service.close();
 
-  const Database = createRequire(join(thisCheckout, 'packages/sm-sqlite/package.json'))('better-sqlite3');
+  const Database = createRequire(join(thisCheckout, 'packages/typed/sm-sqlite/package.json'))(
+    'better-sqlite3',
+  );
   const database = new Database(join(changed, `machines/group-0-sm-${SQLITE_LETTERS}/state-1.db`));
   database.exec("UPDATE letters SET letter = 'changed' WHERE rowid = 1").close();
   const forked = await startAlone(thisCheckout, changed);

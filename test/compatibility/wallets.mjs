@@ -9,12 +9,13 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { shown } from './values.mjs';
+import { inTypedPackage } from './packages.mjs';
 
 const require = createRequire(join(process.argv[2], 'packages/cli/package.json'));
 const load = (path) => import(pathToFileURL(path).href);
 const { reject, StrictMachine, unchecked } = await load(require.resolve('gaios'));
 const { StrictSqliteMachine } = await load(require.resolve('@gaios/sm-sqlite'));
-const { connect } = await load(join(process.argv[2], 'packages/client/dist/index.js'));
+const { connect } = await load(inTypedPackage(process.argv[2], 'client/dist/index.js'));
 
 const rates = () => Object.fromEntries(Array.from({ length: 65 }, (_, index) => [`c${index}`, 1]));
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { expect, test } from '@jest/globals';
-import { connect } from '../../packages/client/src/index.ts';
+import { connect } from '../../packages/typed/client/src/index.ts';
 import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 import { until } from '../compatibility/processes.ts';
 import { poll } from '../support/poll.ts';

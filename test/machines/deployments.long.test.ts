@@ -1,6 +1,6 @@
 /** Deployments that fork or stall a cluster of classes, and do no harm under releases. */
 
-import { packRelease } from '../../packages/releases/src/internal.ts';
+import { packRelease } from '../../packages/typed/releases/src/internal.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { afterEach, expect, test } from '@jest/globals';
 

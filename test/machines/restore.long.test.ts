@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { connect } from '../../packages/client/src/index.ts';
+import { connect } from '../../packages/typed/client/src/index.ts';
 import {
   pairsOf,
   readMailbox,

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, jest } from '@jest/globals';
 import { ServerProcess } from '@gaios/test-harness/server-process';
 import { gaios } from '@gaios/test-harness/command';
-import { connect } from '../../packages/client/src/index.ts';
+import { connect } from '../../packages/typed/client/src/index.ts';
 import { Node, StrictMachine, unchecked } from '../../packages/node/src/index.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { Authority } from '@gaios/test-harness/certificates';

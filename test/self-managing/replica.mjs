@@ -1,6 +1,6 @@
 /** `replica.mjs FOLDER BEHAVIOUR`: the program of each replica. At SIGTERM it `closes` its node, `ignores` it, or has `no listener`. */
 import { Node } from '../../packages/node/dist/index.js';
-import { LockMachine } from '../../packages/recipes/dist/index.js';
+import { LockMachine } from '../../packages/typed/recipes/dist/index.js';
 import { Counter, TOKEN } from './counter.mjs';
 
 const [dataDir, onSigterm] = process.argv.slice(2);

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '../../packages/client/dist/index.js';
-import { Locks } from '../../packages/recipes/dist/client.js';
+import { connect } from '../../packages/typed/client/dist/index.js';
+import { Locks } from '../../packages/typed/recipes/dist/client.js';
 import { Counter, TOKEN } from './counter.mjs';
 import { Platform } from './platform.mjs';
 

@@ -1,6 +1,6 @@
 /** Machines for tests that need any machine at all. */
 
-import { StrictMachine } from '../../packages/machine/src/index.ts';
+import { StrictMachine } from '../../packages/typed/machine/src/index.ts';
 import { StateMachine } from '../../packages/sm-base/src/index.ts';
 
 export class Counter extends StrictMachine {

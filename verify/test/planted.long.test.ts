@@ -24,9 +24,9 @@ const areApart = (mutations: readonly Mutation[]): boolean => {
 const typeErrors = (mutations: readonly Mutation[]): string[] => {
   const planted = plant(mutations, [
     'packages/node',
-    'packages/sm-sqlite',
-    'packages/client',
-    'packages/recipes',
+    'packages/typed/sm-sqlite',
+    'packages/typed/client',
+    'packages/typed/recipes',
   ]);
   try {
     // The types of libraries are installed in the root, which is not copied.

@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { examineDatabase } from '@gaios/sm-sqlite/internal';
+import { examineTypedDatabase } from '@gaios/sm-sqlite/internal';
 import Database from 'better-sqlite3';
 import { serveChild } from '../harness/serve-child.ts';
 
@@ -54,7 +54,7 @@ const examine = async ({
     using((database) => database.exec(sql));
     const read = await cpuSeconds(() => using(readRows));
     const examined = await cpuSeconds(async () => {
-      const damage = await examineDatabase(path);
+      const damage = await examineTypedDatabase(path);
       if (damage !== undefined) throw new Error(damage);
     });
     values[`checkpoint/examine/${name}`] = examined / read;

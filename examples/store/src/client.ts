@@ -1,6 +1,7 @@
 /** A client of the store. It runs the command in its arguments, and prints the answer as JSON. */
 
-import { CallError, connect } from '@gaios/client';
+// Outside this workspace, import these from 'gaios/client'.
+import { CallError, connect } from '@gaios/client-base';
 import { changesOf, rename, shardOf } from './calls.ts';
 import { encode } from './v2/operations.ts';
 

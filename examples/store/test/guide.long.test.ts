@@ -84,7 +84,7 @@ test('the machine of the guide counts words on a thread, also after that thread 
 
 test('the class of "Growing a service" takes over the rows of its first version, and moves them', async () => {
   // Only the published package has the entry `gaios/sqlite`.
-  const sqlite = new URL('../../../packages/sm-sqlite/dist/index.js', import.meta.url).href;
+  const sqlite = new URL('../../../packages/typed/sm-sqlite/dist/index.js', import.meta.url).href;
   const page = readFileSync(new URL('../../../docs/growing.md', import.meta.url), 'utf8');
   const main = `
     import { TestCluster } from '${testkit('cluster.js').href}';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { connect } from '../../client/src/index.ts';
+import { connect } from '../../typed/client/src/index.ts';
 import { advertisedUrl, urlsOf } from './options.ts';
 
 test.each([

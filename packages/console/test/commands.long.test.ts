@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, jest } from '@jest/globals';
 import { Node, StrictMachine, unchecked } from 'gaios';
-import { packRelease } from '../../releases/src/internal.ts';
+import { packRelease } from '../../typed/releases/src/internal.ts';
 import { closesLater } from '@gaios/test-harness/alone';
 import { LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { gaios } from '@gaios/test-harness/command';

@@ -7,8 +7,8 @@ import { freePort } from '../../../test/support/ports.ts';
 
 // Before the imports, as with Jest's option `fakeTimers.enableGlobally`.
 jest.useFakeTimers();
-const { connect } = await import('../../client/src/index.ts');
-const { MapMachine, ReplicatedMap } = await import('../../recipes/src/index.ts');
+const { connect } = await import('../../typed/client/src/index.ts');
+const { MapMachine, ReplicatedMap } = await import('../../typed/recipes/src/index.ts');
 const { TestCluster } = await import('../../testkit/src/cluster.ts');
 const { closeAll, closesLater, runAlone } = await import('@gaios/test-harness/alone');
 

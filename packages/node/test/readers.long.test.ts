@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { readerStarter } from '@gaios/services/internal';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { builtProgram } from '../../../test/support/built-program.ts';
-import { connect } from '../../client/src/index.ts';
+import { connect } from '../../typed/client/src/index.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 
@@ -70,7 +70,7 @@ const expectNoLocks = (dataDir: string): void => {
   const script = `for (const path of process.argv.slice(1))
     new (require('better-sqlite3'))(path, { timeout: 0 }).exec('PRAGMA locking_mode = exclusive; BEGIN EXCLUSIVE');`;
   const paths = [databaseIn(dataDir), join(databaseIn(dataDir), '../lock')];
-  const cwd = fileURLToPath(new URL('../../sm-sqlite', import.meta.url));
+  const cwd = fileURLToPath(new URL('../../typed/sm-sqlite', import.meta.url));
   expect(() => execFileSync(process.execPath, ['-e', script, ...paths], { cwd })).not.toThrow();
 };
 

@@ -135,6 +135,14 @@ export const errorCodes = {
    * What to do: Finish the deployment, and call again. If the upgrade waits for an operator, approve it with `gaios machine upgrade`.
    */
   NOT_DEPLOYED: 'not all nodes have this code yet',
+  /**
+   * Code kept a part of the state after its handler had returned, for example in a field or a closure, and used it
+   * later. Or it wrote to the state or the database while no handler was running, for example after an `await`.
+   *
+   * What to do: Read the part that `facts.path` names from `this.state` in each handler. If you need it for longer,
+   * copy it with `structuredClone`. For work that waits, use an effect or a timer.
+   */
+  TRANSACTION_ENDED: 'a part of the state was used outside of the handler that read it',
 
   // Clients
   /**

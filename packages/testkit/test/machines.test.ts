@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { groupOfKey, reject, StrictMachine } from 'gaios';
 import { z } from 'zod';
-import { StrictSqliteMachine } from '../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../typed/sm-sqlite/src/index.ts';
 import { TestMachines } from '../src/machines.ts';
 
 const DAY_MS = 86_400_000;

@@ -3,7 +3,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { StrictMachine } from 'gaios';
 import { z } from 'zod';
-import { StrictSqliteMachine } from '../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../typed/sm-sqlite/src/index.ts';
 import { TestCluster } from '../src/cluster.ts';
 import { TestMachines } from '../src/machines.ts';
 

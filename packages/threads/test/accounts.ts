@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { SnapshotStateMachine } from '../../sm-base/src/index.ts';
-import { SqliteStateMachine } from '../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine } from '../../typed/sm-sqlite/src/index.ts';
 
 /** It has no `stateHash`, and its results show nothing. */
 export class Payments extends SqliteStateMachine {

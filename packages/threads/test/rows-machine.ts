@@ -1,6 +1,6 @@
 /** A module for the option `threads`, with a machine on SQLite. */
 
-import { SqliteStateMachine } from '../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine } from '../../typed/sm-sqlite/src/index.ts';
 
 export class Rows extends SqliteStateMachine {
   smId = 1;

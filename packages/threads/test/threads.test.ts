@@ -9,7 +9,7 @@ import { TestCluster } from '@gaios/testkit/cluster';
 import { traitsOf } from '../../engine/src/api/machine-results.ts';
 import { HashedMachine } from '../../engine/src/audits/hashed-machine.ts';
 import { ThreadMachine } from '../src/thread-machine.ts';
-import { SqliteStateMachine } from '../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine } from '../../typed/sm-sqlite/src/index.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { Node, SMCtx, type NodeOptions } from '../../node/src/engine.ts';
 

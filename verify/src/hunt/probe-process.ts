@@ -25,7 +25,11 @@ export class ProbeProcess {
     try {
       await bundle('verify/src/hunt/probe.ts', mutations, join(directory, PROGRAM));
       // The program finds better-sqlite3 there.
-      symlinkSync(join(ROOT, 'packages/sm-sqlite/node_modules'), join(directory, 'node_modules'), 'dir');
+      symlinkSync(
+        join(ROOT, 'packages/typed/sm-sqlite/node_modules'),
+        join(directory, 'node_modules'),
+        'dir',
+      );
       return new ProbeProcess(directory);
     } catch (error) {
       rmSync(directory, { recursive: true, force: true });

@@ -9,8 +9,11 @@ import { bugOf, withoutAssertions, type BugName } from '../planted/bugs.ts';
 const read = (file: string): string | undefined =>
   existsSync(join(ROOT, file)) ? readFileSync(join(ROOT, file), 'utf8') : undefined;
 
+const foldersIn = (parent: string): string[] =>
+  readdirSync(join(ROOT, parent)).map((name) => `${parent}/${name}`);
+
 const sourceFiles = (): string[] =>
-  ['proto', ...readdirSync(join(ROOT, 'packages')).map((name) => `packages/${name}`)]
+  ['proto', ...foldersIn('packages'), ...foldersIn('packages/typed')]
     .filter((folder) => existsSync(join(ROOT, folder, 'src')))
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder, 'src'), { recursive: true, encoding: 'utf8' })

@@ -363,7 +363,7 @@ export const leases = (nemesis?: NemesisName): ByLeases =>
 export const probe = (name: ProbeName): ByProbe => ({ by: 'probe', name });
 
 export const handles = (name: string): string => `packages/handles/src/${name}.ts`;
-export const machine = (name: string): string => `packages/machine/src/${name}.ts`;
+export const machine = (name: string): string => `packages/typed/machine/src/${name}.ts`;
 export const core = (name: string): string => `packages/core/src/${name}.ts`;
 export const engine = (name: string): string => `packages/engine/src/${name}.ts`;
 export const threads = (name: string): string => `packages/threads/src/${name}.ts`;
@@ -374,3 +374,4 @@ export const operations = (name: string): string => `packages/operations/src/${n
 export const node = (name: string): string => `packages/node/src/${name}.ts`;
 export const checkpoint = (name: string): string => `packages/checkpoint/src/${name}.ts`;
 export const master = (name: string): string => `packages/master/src/${name}.ts`;
+export const sqliteBase = (name: string): string => `packages/sm-sqlite-base/src/${name}.ts`;

@@ -3,7 +3,7 @@
 import { bug, handles, machine, node, services, probe, type ByRecipes, type PlantedBug } from './bug.ts';
 
 const client = (name: string): string => `packages/client-base/src/${name}.ts`;
-const recipe = (name: string): string => `packages/recipes/src/${name}.ts`;
+const recipe = (name: string): string => `packages/typed/recipes/src/${name}.ts`;
 
 /** These bugs need only the faults of clients, so the run is short. */
 const recipes: ByRecipes = {

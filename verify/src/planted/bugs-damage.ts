@@ -109,7 +109,7 @@ export const damageBugs = {
   ),
   // B2
   'indexes-not-examined': bug('damage', 'an examination does not compare indexes with their tables', quiet, {
-    file: 'packages/sm-sqlite/src/checkpoints/examination.ts',
+    file: 'packages/sm-sqlite-base/src/checkpoints/examination.ts',
     find: "'PRAGMA integrity_check(' + what",
     replace: "'PRAGMA quick_check(' + what",
   }),

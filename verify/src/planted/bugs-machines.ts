@@ -72,7 +72,7 @@ export const machineBugs = {
     does: 'the rows of a command that threw stay',
     change: [
       {
-        file: 'packages/sm-sqlite/src/database/transactions.ts',
+        file: 'packages/sm-sqlite-base/src/database/transactions.ts',
         find: "this.#raw.exec('ROLLBACK');",
         replace: "this.#raw.exec('COMMIT');",
       },
@@ -84,7 +84,7 @@ export const machineBugs = {
     does: 'an event that a rollback to a savepoint has undone is still counted',
     change: [
       {
-        file: 'packages/sm-sqlite/src/sql/user-database.ts',
+        file: 'packages/sm-sqlite-base/src/sql/user-database.ts',
         find: 'for (const restore of this.#savepoints[index]?.restores ?? []) restore();',
         replace: '',
       },
@@ -96,7 +96,7 @@ export const machineBugs = {
     does: "a handler's SQL may change the tables of Gaios",
     change: [
       {
-        file: 'packages/sm-sqlite/src/sql/rules.ts',
+        file: 'packages/sm-sqlite-base/src/sql/rules.ts',
         find: 'use.ownsPrefix || BASE_TABLES.has(name)',
         replace: 'BASE_TABLES.has(name)',
       },

@@ -15,11 +15,11 @@ const given = (detector: ByReleases, more: ByReleases['given']): ByReleases => (
 });
 const onSqlite = (detector: ByReleases): ByReleases => ({ ...detector, name: 'sqlite-releases' });
 
-const LOADER = 'packages/releases/src/loader.ts';
+const LOADER = 'packages/typed/releases/src/loader.ts';
 const SWITCH = machine('strict/switch');
 const TAKEOVER = machine('memory/takeover');
 const ORDER = machine('memory/migration-order');
-const TABLES = 'packages/sm-sqlite/src/tables/strict-tables.ts';
+const TABLES = 'packages/typed/sm-sqlite/src/tables/strict-tables.ts';
 const LOCAL_TRIAL = services('machines/trials/local-trial');
 const CHOICE = services('releases/choice');
 
@@ -209,7 +209,7 @@ export const releaseBugs = {
     'a step behind an inserted one may run again',
     probe('insertedStep'),
     {
-      file: 'packages/sm-sqlite/src/tables/step-record.ts',
+      file: 'packages/typed/sm-sqlite/src/tables/step-record.ts',
       find: 'if (moved !== undefined)',
       replace: "if (moved === '')",
     },

@@ -1,8 +1,8 @@
 /** Planted bugs in strict machines on SQLite (verify/README.md, "Typed machines"). */
 
-import { probe, type PlantedBug } from './bug.ts';
+import { probe, sqliteBase, type PlantedBug } from './bug.ts';
 
-const sqlite = (name: string): string => `packages/sm-sqlite/src/${name}.ts`;
+const sqlite = (name: string): string => `packages/typed/sm-sqlite/src/${name}.ts`;
 
 export const sqliteBugs = {
   'full-autoincrement-stalls': {
@@ -10,7 +10,7 @@ export const sqliteBugs = {
     does: 'a full AUTOINCREMENT counts as a full disk',
     change: [
       {
-        file: sqlite('sql/strict-batches'),
+        file: sqliteBase('sql/strict-batches'),
         find: 'return this.#own.hasAutoincrement();',
         replace: 'return false;',
       },
@@ -22,7 +22,7 @@ export const sqliteBugs = {
     does: 'a database that a handler has kept can write later',
     change: [
       {
-        file: sqlite('sql/user-database'),
+        file: sqliteBase('sql/user-database'),
         find: 'if (#own in database) database.#isInTransaction = false;',
         replace: '',
       },
@@ -32,13 +32,13 @@ export const sqliteBugs = {
   'stale-schema': {
     rule: 'transactions',
     does: 'the connection does not notice that a handler has changed the schema',
-    change: [{ file: sqlite('sql/cache'), find: 'this.#schema = undefined;', replace: '' }],
+    change: [{ file: sqliteBase('sql/cache'), find: 'this.#schema = undefined;', replace: '' }],
     detectors: [probe('connectionCache')],
   },
   'stale-header': {
     rule: 'transactions',
     does: 'reads get the header from before the last batch',
-    change: [{ file: sqlite('sql/cache'), find: 'this.#header = undefined;', replace: '' }],
+    change: [{ file: sqliteBase('sql/cache'), find: 'this.#header = undefined;', replace: '' }],
     detectors: [probe('connectionCache')],
   },
   'session-row-unwritten': {
@@ -54,7 +54,7 @@ export const sqliteBugs = {
     does: 'a rollback loses the batches that waited for their commit',
     change: [
       {
-        file: sqlite('database/transactions'),
+        file: sqliteBase('database/transactions'),
         find: 'this.redo.replay(this.#waiting[0]!.start);',
         replace: '',
       },
@@ -66,7 +66,7 @@ export const sqliteBugs = {
     does: 'after a lack of room, the batches that waited are committed without their statements',
     change: [
       {
-        file: sqlite('database/transactions'),
+        file: sqliteBase('database/transactions'),
         find: 'this.redo.replay(start, end);',
         replace: 'this.redo.replay(end, start);',
       },
@@ -76,25 +76,27 @@ export const sqliteBugs = {
   'reader-before-commit': {
     rule: 'transactions',
     does: 'a reader misses the batches that wait for their commit',
-    change: [{ file: sqlite('database/reader-admission'), find: 'commit();', replace: '' }],
+    change: [{ file: sqliteBase('database/reader-admission'), find: 'commit();', replace: '' }],
     detectors: [probe('sharedCommit')],
   },
   'keys-stay-on': {
     rule: 'versions',
     does: 'a migration cannot turn foreign keys off',
-    change: [{ file: sqlite('tables/migration-steps'), find: 'own.requireKeysOff();', replace: 'return;' }],
+    change: [
+      { file: sqliteBase('tables/migration-steps'), find: 'own.requireKeysOff();', replace: 'return;' },
+    ],
     detectors: [probe('rebuiltTable')],
   },
   'keys-stay-off': {
     rule: 'versions',
     does: 'foreign keys stay off after a migration',
-    change: [{ file: sqlite('database/statements'), find: "['foreign_keys', ", replace: '[' }],
+    change: [{ file: sqliteBase('database/statements'), find: "['foreign_keys', ", replace: '[' }],
     detectors: [probe('rebuiltTable')],
   },
   'keys-unchecked': {
     rule: 'versions',
     does: 'a migration without foreign keys may leave them broken',
-    change: [{ file: sqlite('tables/migration-steps'), find: ' || !own.enforcesKeys', replace: '' }],
+    change: [{ file: sqliteBase('tables/migration-steps'), find: ' || !own.enforcesKeys', replace: '' }],
     detectors: [probe('rebuiltTable')],
   },
   'parameters-spread': {
@@ -102,7 +104,7 @@ export const sqliteBugs = {
     does: 'each layer puts all parameters of a statement on the stack',
     change: [
       {
-        file: sqlite('base/machine-database'),
+        file: sqliteBase('base/machine-database'),
         find: 'const SPREAD_MAX = 64;',
         replace: 'const SPREAD_MAX = Infinity;',
       },
@@ -114,7 +116,7 @@ export const sqliteBugs = {
     does: 'the version of better-sqlite3 decides which bytes a value has',
     change: [
       {
-        file: sqlite('sql/binding'),
+        file: sqliteBase('sql/binding'),
         find: 'if (!this.bindsPortably) return value;',
         replace: 'if (this.bindsPortably) return value;',
       },
@@ -126,7 +128,7 @@ export const sqliteBugs = {
     does: 'a row has the names that SQLite has drawn',
     change: [
       {
-        file: sqlite('sql/drawn-names'),
+        file: sqliteBase('sql/drawn-names'),
         find: 'if (replacements.size === 0) return rows;',
         replace: 'if (replacements.size > 0) return rows;',
       },
@@ -138,7 +140,7 @@ export const sqliteBugs = {
     does: 'a new table has the names that SQLite has drawn',
     change: [
       {
-        file: sqlite('sql/drawn-names'),
+        file: sqliteBase('sql/drawn-names'),
         find: 'if (!before.includes(from))',
         replace: 'if (before.includes(from))',
       },
@@ -150,7 +152,7 @@ export const sqliteBugs = {
     does: 'the layout of the pages decides what PRAGMA optimize does',
     change: [
       {
-        file: sqlite('sql/user-database'),
+        file: sqliteBase('sql/user-database'),
         find: 'isOptimize && this.#features.exactOptimize',
         replace: 'isOptimize && !this.#features.exactOptimize',
       },

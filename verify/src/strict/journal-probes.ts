@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeValue } from '@gaios/codec';
 import { nonceOf, replicaOf, unchecked, type Entry, type MachineReplica } from '@gaios/machine';
-import { delayCommits } from '@gaios/machine/internal';
+import { delayCommits } from '@gaios/sm-base/internal';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { SeededRandom } from '@gaios/testkit';
 import { expectEqual, onSqlite } from '../harness/probe.ts';

@@ -1,7 +1,7 @@
 /** Rules of strict machines on SQLite, checked on one replica. */
 
 import { unchecked } from '@gaios/machine';
-import { allowReaders, delayCommits, sharedFileOf } from '@gaios/machine/internal';
+import { allowReaders, delayCommits, sharedFileOf } from '@gaios/sm-base/internal';
 import { StrictSqliteMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { querySnapshot } from '@gaios/sm-sqlite/internal';
 import { endOf, expectEqual, onSqlite } from '../harness/probe.ts';

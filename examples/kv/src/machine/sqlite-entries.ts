@@ -1,6 +1,6 @@
 /** The entries in SQLite. An object caches what it has read, so it must not outlive its transaction. */
 
-import type { MachineDatabase, ReadDatabase, SqlValue } from '@gaios/sm-sqlite';
+import type { MachineDatabase, ReadDatabase, SqlValue } from '@gaios/sm-sqlite-base';
 
 import { NEVER, type Entries, type Entry, type ReadEntries } from './kv-entries.ts';
 

@@ -3,7 +3,7 @@
  * need not fit into memory, and a start need not execute again what is already in the database.
  */
 
-import { SqliteStateMachine, type MachineDatabase, type ReadDatabase } from '@gaios/sm-sqlite';
+import { SqliteStateMachine, type MachineDatabase, type ReadDatabase } from '@gaios/sm-sqlite-base';
 import type { ExecuteContext, ExecutedBefore, QueryContext } from 'gaios/engine';
 
 import { applyOperation, KV_SM_ID } from './kv-logic.ts';

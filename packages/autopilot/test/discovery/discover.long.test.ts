@@ -6,7 +6,7 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { SqliteStateMachine } from '../../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { SqliteLogStorage } from '../../../storage-sqlite/src/index.ts';
 import { Node } from '../../../node/src/index.ts';
 import { freePorts } from '../../../../test/support/ports.ts';

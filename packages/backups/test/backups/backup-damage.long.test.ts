@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { CheckpointWriter } from '@gaios/checkpoint';
 import { backUpTo } from '@gaios/backups/internal';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { examineCheckpoint } from '../../../node/src/internal.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type NodeAddress, type QueryContext } from '../../../node/src/index.ts';
-import { SqliteStateMachine, type MachineDatabase } from '../../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine, type MachineDatabase } from '../../../typed/sm-sqlite/src/index.ts';
 import { must } from '../../../core/test/support.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';

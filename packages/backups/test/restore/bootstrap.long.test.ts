@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { SqliteStateMachine } from '../../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { Node } from '../../../node/src/index.ts';
 import { advised } from '../../../../test/advice/list.ts';
 import { AGE_KEYS, writeKeyFile } from '../../../../test/support/age-keys.ts';

@@ -1,7 +1,7 @@
 /** `gaios sql`: a read-only query in a reader of a running node (docs/typed/data.md). */
 
 import { Option, type Command } from 'commander';
-import type { SqlResult, SqlValue } from '@gaios/machine/internal';
+import type { SqlResult, SqlValue } from '@gaios/sm-base/internal';
 import { INSPECT_LIMITS } from '@gaios/operations/internal';
 import { faithfulJson } from '@gaios/backups/restore/internal';
 import { finishAdmin } from '../admin/options.ts';

@@ -19,7 +19,7 @@ const TOLD_OTHERWISE = new Set<string>([
 const PACKAGES = fileURLToPath(new URL('../../../', import.meta.url));
 
 const isOfGaios = (path: string): boolean =>
-  path.startsWith(PACKAGES) && /^[^/]+\/(dist|src)\//.test(path.slice(PACKAGES.length));
+  path.startsWith(PACKAGES) && /^(typed\/)?[^/]+\/(dist|src)\//.test(path.slice(PACKAGES.length));
 
 const causesOf = (error: unknown, depth = 0): Error[] =>
   error instanceof Error && depth < 8 ? [error, ...causesOf(error.cause, depth + 1)] : [];

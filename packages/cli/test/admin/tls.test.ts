@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { Authority } from '@gaios/test-harness/certificates';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';

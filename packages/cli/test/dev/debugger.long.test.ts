@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { freeDevPort, freePort } from '../../../../test/support/ports.ts';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { DebuggerClient } from './debugger-client.ts';
 import { DevProject } from './dev-project.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { connect, type Client } from '../../../client/src/index.ts';
+import { connect, type Client } from '../../../typed/client/src/index.ts';
 import { DevProject } from './dev-project.ts';
 import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
@@ -57,7 +57,7 @@ test('new rules, fields and migrations take over the data, and a client goes on'
     imported +
       wallet({ fee: 'FEE.now' }) +
       notes([TABLE]) +
-      `export { LockMachine } from ${JSON.stringify(new URL('../../../recipes/dist/index.js', import.meta.url))};`,
+      `export { LockMachine } from ${JSON.stringify(new URL('../../../typed/recipes/dist/index.js', import.meta.url))};`,
   );
   await project.start();
   const [money, table] = await machines(1, 2);
@@ -324,7 +324,7 @@ test('with authenticate, gaios call gets in by the variables that the command pr
 test('with authorize, a flag opens the counters of the map', async () => {
   project.write(
     'machines.ts',
-    `export { MapMachine } from ${JSON.stringify(new URL('../../../recipes/dist/index.js', import.meta.url))};
+    `export { MapMachine } from ${JSON.stringify(new URL('../../../typed/recipes/dist/index.js', import.meta.url))};
 export const authorize = () => true;`,
   );
   await project.start('--clients-counters-and-expiry');

@@ -8,7 +8,7 @@ import { afterEach } from '@jest/globals';
 import { directory } from '@gaios/test-harness/temporary-folder';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { FolderStateMachine, SnapshotStateMachine, StateMachine } from '../../../node/src/engine.ts';
-import { SqliteStateMachine } from '../../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine } from '../../../typed/sm-sqlite/src/index.ts';
 
 /** Of each machine: `fee()` is that of its node, `answer(cents)` makes its result, and `directory` is its own. */
 export class Plain extends StateMachine {

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SqliteStateMachine } from '../../../sm-sqlite/src/index.ts';
+import { SqliteStateMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { Cluster, PEOPLE } from './cluster.ts';

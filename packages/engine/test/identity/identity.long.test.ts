@@ -4,7 +4,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { freePort } from '../../../../test/support/ports.ts';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { Node, StrictMachine, unchecked, type NodeOptions } from '../../../node/src/index.ts';
 import { until as untilNamed } from '@gaios/test-harness/sockets';
 import { Authority } from '@gaios/test-harness/certificates';

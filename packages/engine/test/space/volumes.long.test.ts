@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { afterEach, expect, jest } from '@jest/globals';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { AGE_KEYS } from '../../../../test/support/age-keys.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { CheckpointChecks } from '../../src/checkpoints/checks.ts';
 import { z } from '../../../node/node_modules/zod/index.js';
 import { Node } from '../../../node/src/index.ts';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(240_000);

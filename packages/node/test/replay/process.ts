@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { replicaOf } from '@gaios/machine';
-import { delayCommits } from '@gaios/machine/internal';
+import { delayCommits } from '@gaios/sm-base/internal';
 import { describeRelease } from '@gaios/releases/internal';
 import { makeReleased } from '@gaios/services/internal';
 import { TestCluster } from '@gaios/testkit/cluster';

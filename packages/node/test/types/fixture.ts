@@ -2,7 +2,7 @@
 
 import { isRejection, StrictMachine, reject, type Node } from 'gaios';
 import { z } from 'zod';
-import { StrictSqliteMachine } from '../../../sm-sqlite/dist/index.js';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/dist/index.js';
 
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the way to compare types exactly
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;

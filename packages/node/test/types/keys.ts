@@ -1,9 +1,9 @@
 /** Compiled by types.long.test.ts, and never run. */
 
 import { StrictMachine, unchecked, type Caller, type CallError, type Node } from 'gaios';
-import type { Client } from '../../../client/dist/index.js';
-import { useLive } from '../../../client/dist/react.js';
-import { StrictSqliteMachine } from '../../../sm-sqlite/dist/index.js';
+import type { Client } from '../../../typed/client/dist/index.js';
+import { useLive } from '../../../typed/client/dist/react.js';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/dist/index.js';
 
 const Order = unchecked<{ item: string; count: number }>();
 

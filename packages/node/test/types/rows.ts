@@ -1,6 +1,6 @@
 /** Compiled by types.long.test.ts, and never run. */
 
-import type { ReadDatabase, Row, SqlValue, StrictDatabase } from '../../../sm-sqlite/dist/index.js';
+import type { ReadDatabase, Row, SqlValue, StrictDatabase } from '../../../typed/sm-sqlite/dist/index.js';
 
 /** False for `any`, too. */
 export type Same<A, B> = 0 extends 1 & A ? false : [A, B] extends [B, A] ? true : false;

@@ -2,9 +2,9 @@
 
 import { giveUp, performer, reject, StrictMachine } from 'gaios';
 import type { AnyMachine, Authenticate, Handle, MachineClass, Node } from 'gaios';
-import type { Client } from '../../../client/dist/index.js';
+import type { Client } from '../../../typed/client/dist/index.js';
 import { z } from 'zod';
-import { StrictSqliteMachine } from '../../../sm-sqlite/dist/index.js';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/dist/index.js';
 
 interface Payment {
   to: string;

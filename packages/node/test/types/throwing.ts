@@ -2,7 +2,7 @@
 
 import { isRejectionError, reject, StrictMachine, throwing, unchecked } from 'gaios';
 import type { Node, RejectionErrorOf, ThrowingHandle } from 'gaios';
-import { throwing as ofClient, type Client } from '../../../client/dist/index.js';
+import { throwing as ofClient, type Client } from '../../../typed/client/dist/index.js';
 
 export class Till extends StrictMachine<{ event: string; caller: { subject: string } }> {
   static readonly smId = 1;

@@ -10,7 +10,7 @@ import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { StrictMachine, type Node } from '../../../node/src/index.ts';
 import { Registry } from '../../src/metrics/registry.ts';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { Authority } from '@gaios/test-harness/certificates';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { LOG, LogMachine, tuning as checkpointTuning } from '@gaios/test-harness/checkpoint-cluster';

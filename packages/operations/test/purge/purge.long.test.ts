@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, 
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { MapMachine, ReplicatedMap } from '../../../recipes/src/index.ts';
+import { MapMachine, ReplicatedMap } from '../../../typed/recipes/src/index.ts';
 import { type NodeOptions } from '../../../node/src/index.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { People, SqlitePeople } from '@gaios/test-harness/modules/people';

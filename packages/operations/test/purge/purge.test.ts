@@ -2,7 +2,7 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
-import { decodeEntry } from '../../../machine/src/index.ts';
+import { decodeEntry } from '../../../typed/machine/src/index.ts';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
 import { PurgeMember } from '../../src/purge/member.ts';

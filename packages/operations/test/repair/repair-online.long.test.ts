@@ -7,7 +7,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { dataFiles } from '@gaios/checkpoint/internal';
 import { Node } from '../../../node/src/index.ts';
 import { LearnServer } from '../../../core/src/learner/learn-server.ts';
-import { MapMachine, ReplicatedMap } from '../../../recipes/src/index.ts';
+import { MapMachine, ReplicatedMap } from '../../../typed/recipes/src/index.ts';
 import { freePorts } from '../../../../test/support/ports.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { SECRET } from '@gaios/test-harness/live-nodes';

@@ -1,6 +1,6 @@
 /**
  * Tells a group's log of the `migrations` of a `SqliteStateMachine`, and keeps a version out of it whose steps fail
- * (packages/sm-sqlite/README.md, "Steps of a SqliteStateMachine").
+ * (packages/sm-sqlite-base/README.md, "Steps of a SqliteStateMachine").
  */
 
 import { migrationsOf, stepsUnder } from '@gaios/sm-base/internal';

@@ -2,9 +2,8 @@
 
 import type { Failure, HandlerFailures } from '@gaios/machine';
 import type { Reply } from '@gaios/handles/internal';
-import type { Warning } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
-import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
+import { MATCHED_LOG_LINES, type Warning } from '@gaios/sm-base/internal';
 import type { EventRows } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import type { ServiceEvents } from '../api/service-types.ts';

@@ -6,7 +6,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { encodeValue } from '@gaios/codec';
 import { encodeClientFrame, requestToWire } from '@gaios/proto/client';
 import { WebSocket } from 'ws';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { until } from '@gaios/test-harness/sockets';
 import { Journal, stateMachines, TOKEN, upTo } from '@gaios/test-harness/journal';

@@ -6,7 +6,7 @@ import { Agent, createServer, request, type IncomingMessage } from 'node:http';
 import { connect as dial } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { until } from '@gaios/test-harness/sockets';
 import { Journal, stateMachines, upTo } from '@gaios/test-harness/journal';

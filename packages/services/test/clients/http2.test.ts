@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect as dial, constants, createSecureServer, createServer } from 'node:http2';
 import { expect, afterEach, test } from '@jest/globals';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { Authority } from '@gaios/test-harness/certificates';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { until } from '@gaios/test-harness/sockets';

@@ -3,9 +3,9 @@ import { eq } from 'drizzle-orm';
 import { integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { range } from '@gaios/test-harness/kinds';
 import { MemoryNumbers, SqliteNumbers, strictKinds } from '@gaios/test-harness/strict';
-import { replicaOf } from '../../../machine/src/index.ts';
+import { replicaOf } from '../../../typed/machine/src/index.ts';
 import { unchecked } from '../../../node/src/index.ts';
-import { drizzle } from '../../../sm-sqlite/src/drizzle.ts';
+import { drizzle } from '../../../typed/sm-sqlite/src/drizzle.ts';
 import { Poll } from '../../src/live/poll.ts';
 import { startUsers } from './users.ts';
 

@@ -3,7 +3,7 @@ import { createServer, request, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { isRejection, type ClientCall, type ClientsOptions } from '../../../node/src/index.ts';
-import { connect, type ConnectOptions } from '../../../client/src/index.ts';
+import { connect, type ConnectOptions } from '../../../typed/client/src/index.ts';
 import { Authority } from '@gaios/test-harness/certificates';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { Journal, stateMachines, TOKEN } from '@gaios/test-harness/journal';

@@ -6,7 +6,7 @@ import { newFolder } from '@gaios/test-harness/kinds';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { Node, StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 
 /** The fee is no part of the source of the class, and shows in no reply. */

@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { start } from '@gaios/test-harness/kinds';
 import { strictKinds } from '@gaios/test-harness/strict';
-import { Transactions } from '../../../sm-sqlite/src/database/transactions.ts';
+import { Transactions } from '../../../sm-sqlite-base/src/database/transactions.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 

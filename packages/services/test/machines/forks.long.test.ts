@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from '@jest/globals';
 import { SnapshotStateMachine, unchecked } from '../../../node/src/index.ts';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { everywhere, NONE, startWallets, StrictWallet as Wallet, withFee } from './wallet.ts';
 
 const oddOne =

@@ -6,7 +6,7 @@ import { deploy, inMemory, onEveryNode, onSqlite, statusOn } from '@gaios/test-h
 import { describe, expect, test } from '@jest/globals';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { Machine, SqliteMachine } from '../../../node/src/migrate.ts';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/src/index.ts';
 
 const walletOn = (Base, fee) =>
   class Wallet extends Base {

@@ -13,7 +13,7 @@ import { RemoteService } from '../../../client-base/src/remote-service.ts';
 import { Tokens } from '../../../client-base/src/tokens.ts';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { decodeRequest, encodeRequest } from '../../src/machines/forward-codec.ts';
 import { Views } from '../../src/machines/views/views.ts';
 

@@ -3,7 +3,7 @@
 import { TestCluster } from '@gaios/testkit/cluster';
 import { describe, expect, test } from '@jest/globals';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictSqliteMachine } from '../../../typed/sm-sqlite/src/index.ts';
 import { startWallets, StrictWallet, withFee } from './wallet.ts';
 
 const IDS = [1, 2, 3];

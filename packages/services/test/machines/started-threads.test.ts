@@ -2,7 +2,7 @@
 
 import { Script } from 'node:vm';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { connect } from '../../../client/src/index.ts';
+import { connect } from '../../../typed/client/src/index.ts';
 import { StrictMachine } from '../../../node/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import {
@@ -12,7 +12,7 @@ import {
   Queue,
   QueueMachine,
   ReplicatedMap,
-} from '../../../recipes/src/index.ts';
+} from '../../../typed/recipes/src/index.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { release, TABLE, titles } from '../releases/fleet.ts';
 

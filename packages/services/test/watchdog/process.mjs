@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
-import { followLateWork } from '../../../machine/dist/strict/late-work.js';
+import { followLateWork } from '../../../typed/machine/dist/strict/late-work.js';
 import { ProcessWatchdog } from '../../dist/adapters/process-watchdog.js';
 
 const [dataDir, what, limit] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 /**
  * The interface through which the node runs the migration steps of a `SqliteStateMachine` at the right position in the
- * log (packages/sm-sqlite/README.md, "Steps of a SqliteStateMachine").
+ * log (packages/sm-sqlite-base/README.md, "Steps of a SqliteStateMachine").
  */
 
 /** What the log records about a machine's migration steps, as of the end of an instance. */

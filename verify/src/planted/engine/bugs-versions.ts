@@ -6,8 +6,8 @@ const deployment: ByVersions = { by: 'versions', given: { voters: 3, learners: 0
 const upgrade: ByVersions = { ...deployment, name: 'upgrade' };
 const steps = probe('stepsThatChangeRows');
 const integers = probe('largeIntegers');
-const GROUP_STATE = 'packages/sm-sqlite/src/group-state.ts';
-const GROUP_STEPS = 'packages/sm-sqlite/src/database/group-steps.ts';
+const GROUP_STATE = 'packages/sm-sqlite-base/src/group-state.ts';
+const GROUP_STEPS = 'packages/sm-sqlite-base/src/database/group-steps.ts';
 
 export const versionBugs = {
   'other-sqlite-acknowledges-alone': bug(
@@ -35,7 +35,7 @@ export const versionBugs = {
     'a thrown rejection gets its new reply before all nodes know that',
     probe('thrownRejections'),
     {
-      file: 'packages/machine/src/strict/transactions.ts',
+      file: 'packages/typed/machine/src/strict/transactions.ts',
       find: ' && operation.clusterVersion !== 1',
       replace: '',
     },
@@ -102,7 +102,7 @@ export const versionBugs = {
     { file: GROUP_STEPS, find: 'steps > 0 && isUnsafeAfter(', replace: 'steps < 0 && isUnsafeAfter(' },
   ),
   'unique-index-without-a-version': bug('versions', 'a plain step may add a unique index', steps, {
-    file: 'packages/sm-sqlite/src/tables/constraint-steps.ts',
+    file: 'packages/sm-sqlite-base/src/tables/constraint-steps.ts',
     find: "keywordAt(tokens, 1) !== 'unique'",
     replace: "keywordAt(tokens, 1) !== ''",
   }),
@@ -157,7 +157,7 @@ export const versionBugs = {
     replace: 'true',
   }),
   'old-read-keeps-digits': bug('versions', 'in an old entry, `read` gives a bigint', integers, {
-    file: 'packages/sm-sqlite/src/database/statements.ts',
+    file: 'packages/sm-sqlite-base/src/database/statements.ts',
     find: 'read(this.#isInStep, this.#rounds)',
     replace: 'read(this.#isInStep, false)',
   }),

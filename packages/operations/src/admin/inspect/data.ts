@@ -2,7 +2,7 @@
 
 import { types } from 'node:util';
 import { encodeValue } from '@gaios/codec';
-import type { SqlValue } from '@gaios/machine/internal';
+import type { SqlValue } from '@gaios/sm-base/internal';
 import { RESERVED_SM_ID } from '@gaios/sm-base';
 import { parseArgument, parsePath, type Inspection } from '@gaios/services/internal';
 import { failure } from '../answer.ts';

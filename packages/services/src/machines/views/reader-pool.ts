@@ -4,9 +4,8 @@
  */
 
 import type { AttemptOptions } from '@gaios/handles/internal';
-import type { SharedFile } from '@gaios/machine/internal';
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
-import { tooLate } from '@gaios/sm-base/internal';
+import { tooLate, type SharedFile } from '@gaios/sm-base/internal';
 import { reasonOf } from '@gaios/engine/internal';
 import type { ReaderProcess, StartReader } from '../../api/reader-types.ts';
 
