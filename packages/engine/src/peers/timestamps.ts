@@ -112,7 +112,8 @@ export class Timestamps {
     const { clock, group, log, liveness } = this.#parts;
     const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
     const { configuration } = group.view;
-    if (liveness.hasSlept || liveness.clusterClock.isConfirmed(configuration, own)) return own.wallMs;
+    // `hasSlept` comes second because it makes a system call, and every query asks for this time.
+    if (liveness.clusterClock.isConfirmed(configuration, own) || liveness.hasSlept) return own.wallMs;
     return liveness.clusterClock.estimate(configuration, own, log.nowMs)?.timeMs ?? own.wallMs;
   }
 
