@@ -69,8 +69,8 @@ export class Fetcher {
   #attempts = 0;
   #receiver: Receiver | undefined;
   #folder: ReceivingFolder | undefined;
-  #looked = false;
-  #isLooking = false;
+  #hasSoughtPartial = false;
+  #isSeekingPartial = false;
   #useBase = true;
   /**
    * The checkpoint that is received but not installed yet. It is pinned, because newer checkpoints of this node could
@@ -95,7 +95,7 @@ export class Fetcher {
    * afterwards.
    */
   get isLooking(): boolean {
-    return this.#isLooking;
+    return this.#isSeekingPartial;
   }
 
   /** Starts to fetch a checkpoint for the group. Further calls have no effect until the checkpoint is installed. */
@@ -161,7 +161,7 @@ export class Fetcher {
   }
 
   get #isChoosing(): boolean {
-    const isFree = !this.#stopped && !this.#isLooking && this.#ready === undefined;
+    const isFree = !this.#stopped && !this.#isSeekingPartial && this.#ready === undefined;
     return isFree && (this.#state === 'asking' || this.#state === 'waiting');
   }
 
@@ -211,12 +211,12 @@ export class Fetcher {
     // Check whether a checkpoint is still needed, since a peer may have had the missing log after all.
     const isNeeded = this.#ports.isNeeded?.() !== false;
     this.#alarm.cancel();
-    [this.#state, this.#isLooking] = ['waiting', true];
+    [this.#state, this.#isSeekingPartial] = ['waiting', true];
     if (!isNeeded) await this.#removePartial();
-    else if (!this.#looked)
+    else if (!this.#hasSoughtPartial)
       this.#folder = await ReceivingFolder.resume(store, groupIdx).catch(() => undefined);
-    this.#looked ||= isNeeded;
-    this.#isLooking = false;
+    this.#hasSoughtPartial ||= isNeeded;
+    this.#isSeekingPartial = false;
     if (this.#stopped) return this.#folder?.close();
     if (!isNeeded) return void (this.#state = 'idle');
     this.#offers.clear();

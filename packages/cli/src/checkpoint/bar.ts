@@ -34,17 +34,17 @@ export class ProgressBar {
     const nowMs = performance.now();
     if (nowMs - this.#drawnMs < (this.#io.isTerminal ? DRAW_EVERY_MS : SAY_EVERY_MS)) return;
     this.#drawnMs = nowMs;
-    this.#draw();
+    this.#render();
   };
 
   /** Draws the bar for the last time, and ends its line. */
   end(): void {
     if (!this.#isDrawn) return;
-    this.#draw();
+    this.#render();
     if (this.#io.isTerminal) this.#io.err('\n');
   }
 
-  #draw(): void {
+  #render(): void {
     this.#isDrawn = true;
     const share = this.#total === 0 ? 1 : Math.min(1, this.#done / (this.#total ?? Infinity));
     const full = Math.round(share * WIDTH);

@@ -12,7 +12,7 @@ test('a replica that is removed before it has caught up stops catching up', () =
   };
   const group = { view: { gid: 7, chosenUpTo: 138, leader: 2 }, leads: false, isRemoved: false };
   const catchingUp = new CatchingUp(shared, group, 2, 0);
-  catchingUp.heard(2, { gid: 7, chosenUpTo: 150 });
+  catchingUp.peerReported(2, { gid: 7, chosenUpTo: 150 });
   expect(catchingUp.isDone).toBe(false);
   group.isRemoved = true;
   expect(catchingUp.isDone).toBe(true);

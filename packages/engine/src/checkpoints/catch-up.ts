@@ -71,7 +71,7 @@ export class CatchingUp {
     for (const nodeId of this.#witnesses) this.#shared.askHowFar(nodeId, this.#group);
   }
 
-  heard(nodeId: number, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
+  peerReported(nodeId: number, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
     if (gid !== this.#group.view.gid || !this.#witnesses.includes(nodeId)) return;
     this.#target = chosenUpTo;
     if (nodeId === this.#sender) this.#senderUpTo = chosenUpTo;

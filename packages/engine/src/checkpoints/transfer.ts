@@ -83,9 +83,9 @@ export class CheckpointTransfer {
   }
 
   /** Call when a peer reports how far it is. */
-  heard(nodeId: number, facts: FactMessageOf<'Facts'>): void {
+  peerReported(nodeId: number, facts: FactMessageOf<'Facts'>): void {
     if (this.state !== 'catching-up') return;
-    this.#catchingUp?.heard(nodeId, facts);
+    this.#catchingUp?.peerReported(nodeId, facts);
     if (this.#catchingUp?.isDone === true) this.exchange?.fetcher.caughtUp();
   }
 

@@ -45,7 +45,7 @@ interface RepairedGroup {
   stop(error: unknown, release: boolean): void;
 }
 
-interface RepairShared {
+interface LogRepairParts {
   readonly self: { readonly nodeId: number };
   readonly storage: LogStorage;
   readonly clock: Clock;
@@ -84,7 +84,7 @@ interface Job extends Damaged {
 
 export class LogRepair {
   readonly #group: RepairedGroup;
-  readonly #shared: RepairShared;
+  readonly #shared: LogRepairParts;
   readonly #delayed: () => void;
   readonly #jobs = new Map<number, Job>();
   #repaired = 0;
@@ -92,7 +92,7 @@ export class LogRepair {
   #stopped = false;
 
   /** `delayed` is called when a repair may take long, so that the node's start does not wait for this group. */
-  constructor(group: RepairedGroup, shared: RepairShared, delayed: () => void) {
+  constructor(group: RepairedGroup, shared: LogRepairParts, delayed: () => void) {
     this.#group = group;
     this.#shared = shared;
     this.#delayed = delayed;

@@ -15,7 +15,7 @@ export interface DownloadParts {
 }
 
 /** Resolves when the socket no longer needs the piece. Node.js does not always call back once a connection has ended. */
-const written = (response: ServerResponse, piece: Uint8Array): Promise<void> =>
+const writePiece = (response: ServerResponse, piece: Uint8Array): Promise<void> =>
   new Promise((resolve, reject) => {
     const closed = (): void => reject(new Error('the client has disconnected'));
     response.once('close', closed).write(piece, (error) => {
@@ -44,7 +44,7 @@ export class Download {
         'content-length': bytes,
         ...headers,
       });
-      for await (const piece of pieces) await written(response, piece);
+      for await (const piece of pieces) await writePiece(response, piece);
       response.end();
     } catch {
       response.destroy();

@@ -66,12 +66,12 @@ export class ProofChecker {
     });
     this.#clock = clock;
     this.#random = random;
-    this.#key = Buffer.from(Array.from({ length: 5 }, () => this.#draw()).join(''), 'hex');
+    this.#key = Buffer.from(Array.from({ length: 5 }, () => this.#randomHex()).join(''), 'hex');
   }
 
   challenge(): string {
     const expiresMs = Math.ceil(this.#clock.monotonicMs() + CHALLENGE_MS);
-    const fresh = `${expiresMs}.${this.#draw()}${this.#draw()}`;
+    const fresh = `${expiresMs}.${this.#randomHex()}${this.#randomHex()}`;
     return `${fresh}.${this.#seal(fresh).toString('hex')}`;
   }
 
@@ -98,7 +98,7 @@ export class ProofChecker {
   }
 
   /** 53 random bits. */
-  #draw(): string {
+  #randomHex(): string {
     return this.#random.nextInteger().toString(16).padStart(14, '0');
   }
 }
