@@ -10,12 +10,18 @@ const isJsonPrimitive = (value: unknown): boolean => {
   return typeof value === 'boolean' || value === null;
 };
 
-/** Undefined unless this is a plain object, or a short array without holes or named properties. */
+/**
+ * Returns the members of a small plain object, or of a short array without holes or named properties. It returns undefined
+ * for anything else, and for a value with `toJSON`. A getter is not run: its member is undefined, which JSON cannot carry.
+ */
 const membersOf = (value: object): unknown[] | undefined => {
-  if (Object.getPrototypeOf(value) === Object.prototype) return Object.values(value);
-  if (Object.getPrototypeOf(value) !== Array.prototype) return undefined;
-  const items = value as unknown[];
-  return items.length < VALUES_MAX && Object.keys(items).length === items.length ? items : undefined;
+  const isArray = Array.isArray(value);
+  const prototype = isArray ? Array.prototype : Object.prototype;
+  if (Object.getPrototypeOf(value) !== prototype || 'toJSON' in value) return undefined;
+  if (isArray && value.length >= VALUES_MAX) return undefined;
+  const keys = Object.keys(value);
+  if (keys.length >= VALUES_MAX || (isArray && keys.length !== value.length)) return undefined;
+  return keys.map((key, at): unknown => Object.getOwnPropertyDescriptor(value, isArray ? at : key)?.value);
 };
 
 /** Whether JSON keeps all of the value. It would not keep that an object occurs twice. */

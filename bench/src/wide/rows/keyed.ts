@@ -81,8 +81,14 @@ interface Kind {
 }
 
 const ONE_CENT = { type: 'pay', cents: 1 } as const;
-const keyed: Kind = { make: () => new Accounts(), valueOf: (key) => encodeValue({ key, operation: ONE_CENT }) };
-const byHand: Kind = { make: () => new ByHand(), valueOf: (key) => Buffer.from(JSON.stringify({ key, ...ONE_CENT })) };
+const keyed: Kind = {
+  make: () => new Accounts(),
+  valueOf: (key) => encodeValue({ key, operation: ONE_CENT }),
+};
+const byHand: Kind = {
+  make: () => new ByHand(),
+  valueOf: (key) => Buffer.from(JSON.stringify({ key, ...ONE_CENT })),
+};
 
 /** Starts a node in which each of the keys has one cent. The node is alone, so the keys can bypass the log, which would take longer than the work that is measured. */
 const startWith = async (scene: Scene, { make, valueOf }: Kind, keys: readonly string[]): Promise<Node> => {
@@ -124,19 +130,12 @@ const operations: Row = {
   id: 'keyed/propose/handle',
   item: 'call',
   size: 2_000,
-  prepare: payments(
-    keyed,
-    (node, key) => node.keyed<Accounts>(ACCOUNTS, key).propose(ONE_CENT),
-  ),
+  prepare: payments(keyed, (node, key) => node.keyed<Accounts>(ACCOUNTS, key).propose(ONE_CENT)),
   baselines: [
     {
       name: 'a class by hand',
-      prepare: payments(
-        byHand,
-        (node, key) =>
-          node
-            .stateMachine(ACCOUNTS, { key })
-            .propose(byHand.valueOf(key)),
+      prepare: payments(byHand, (node, key) =>
+        node.stateMachine(ACCOUNTS, { key }).propose(byHand.valueOf(key)),
       ),
     },
   ],

@@ -13,6 +13,11 @@ const OBJECT_WORK = 4;
 const BYTES_PER_WORK = 64;
 /** The most properties of a record, which is an object that is hashed in one go. */
 const RECORD_KEYS_MAX = 16;
+/**
+ * The hash of one record in this many is remembered. That costs little, and soon catches a record that many others share.
+ * The number is prime, so that it does not fall in step with the layout of a state.
+ */
+const REMEMBERED_EVERY = 31;
 
 const TAGS = {
   text: 1,
@@ -51,6 +56,7 @@ export function* hashState(state: unknown, pinned?: Pinned): Hashing {
   known.add(root.container, TAGS.cycle);
   const frames = [root];
   let work = 0;
+  let records = 0;
   for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
     if (pinned !== undefined && frame.changes !== pinned.changes) refresh(frame, pinned);
     const { done, value } = frame.values.next();
@@ -65,7 +71,9 @@ export function* hashState(state: unknown, pinned?: Pinned): Hashing {
     if (hash === undefined) {
       const properties = propertiesOf(value as object, pinned);
       if (properties !== undefined && isRecord(properties)) {
-        add(frame, hashOfRecord(properties));
+        const ofRecord = hashOfRecord(properties);
+        if (++records % REMEMBERED_EVERY === 0) known.add(value as object, ofRecord);
+        add(frame, ofRecord);
         work += properties.keys.length;
       } else {
         known.add(value as object, TAGS.cycle);
