@@ -3,9 +3,8 @@
 import { decodeValue } from '@gaios/codec';
 import { slotOfKey, type Schema } from '@gaios/machine/caller';
 import { CHECK_VALUE, GaiosError, inSlices, KEYED, SnapshotStateMachine } from '@gaios/sm-base';
-import type { ChangesQuery, KeyedQuery, KeyedValue, KeysPage, KeysQuery } from '@gaios/sm-base';
-import type { ResultOf, Tagged } from '@gaios/sm-base';
-import type { ExecuteContext, QueryContext, Slices, SlotPage, Snapshot } from '@gaios/sm-base';
+import type { ChangesQuery, KeyedQuery, KeyedValue, KeysPage, KeysQuery, ResultOf } from '@gaios/sm-base';
+import type { ExecuteContext, QueryContext, Slices, SlotPage, Snapshot, Tagged } from '@gaios/sm-base';
 import { alarmsAfter, type Alarm, type AlarmQuery, type AlarmsQuery } from './alarm-queries.ts';
 import { checkValue, isObject, whyInvalid } from './check.ts';
 import { KeyTable, type Entry } from './key-table.ts';

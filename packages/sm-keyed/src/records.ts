@@ -4,7 +4,7 @@
  */
 
 import { hash } from 'node:crypto';
-import { decodeState, encodeState } from '@gaios/codec';
+import { decodeState, encodeState, encodeValue } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 
 export const FORMAT = 1;
@@ -12,6 +12,9 @@ export const FORMAT = 1;
 export const STEP_BYTES = 4 * 1024;
 const LENGTH_BYTES = 4;
 const EXACT = { exact: true };
+const TREE = { exact: true, bytesMax: 16 * 1024 * 1024 };
+/** The codec writes these bytes before an object that occurs twice. */
+const SHARED_TAG = Buffer.of(0xd8, 28);
 
 /** @throws GaiosError NOT_ENCODABLE, VALUE_TOO_LARGE */
 export const encodeRecord = (key: string, state: object): Uint8Array => {
@@ -55,10 +58,7 @@ export class RecordReader {
     const bytes = Buffer.concat(this.#pieces);
     let at = this.#hasFormat ? 0 : 1;
     if (!this.#hasFormat && bytes[0] !== FORMAT)
-      throw new GaiosError(
-        'NOT_DECODABLE',
-        'the data were not written by a KeyedStateMachine of this release',
-      );
+      throw new GaiosError('NOT_DECODABLE', 'the data do not come from a KeyedStateMachine of this release');
     this.#hasFormat = true;
     for (; ; at += this.#needed) {
       this.#needed = LENGTH_BYTES + (at + LENGTH_BYTES <= bytes.length ? bytes.readUInt32BE(at) : 0);
@@ -76,5 +76,15 @@ export class RecordReader {
   }
 }
 
+/** Repeats each shared object, unless the state has a cycle or is too large. A load ends the sharing of a module's constant. */
+const withoutSharing = (record: Uint8Array): Uint8Array => {
+  try {
+    return Buffer.from(record).includes(SHARED_TAG) ? encodeValue(decodeState(record), TREE) : record;
+  } catch {
+    return record;
+  }
+};
+
 /** The first 32 bits of a record's SHA-256. Nodes of different releases compare it, so it must never change. */
-export const digestOf = (record: Uint8Array): number => Number(`0x${hash('sha256', record).slice(0, 8)}`) | 0;
+export const digestOf = (record: Uint8Array): number =>
+  Number(`0x${hash('sha256', withoutSharing(record)).slice(0, 8)}`) | 0;

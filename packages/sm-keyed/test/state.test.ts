@@ -86,6 +86,38 @@ test('keys share nothing, even if initial returns a constant', () => {
   ]);
 });
 
+test('a constant that apply stores before and after a load gives the same hash as in a replay', async () => {
+  const NO_LABELS = Object.freeze([]);
+  class Labelled extends Lists {
+    apply(list) {
+      list.items.push({ labels: NO_LABELS, at: new Date(5), bytes: Buffer.from('a') });
+    }
+  }
+  const [replayed, restarted] = [new Labelled(), new Labelled()];
+  add(replayed, 'a');
+  await restarted.loadSnapshot(0, Readable.from([await save(replayed)]));
+  for (let n = 0; n < 2; n++) {
+    for (const machine of [replayed, restarted]) add(machine, 'a');
+    expect(hashOf(restarted)).toBe(hashOf(replayed));
+    expect(hashOf(await loaded(await save(replayed)))).toBe(hashOf(replayed));
+  }
+});
+
+test('a state with a cycle has a hash, and keeps its cycle in a load', async () => {
+  class Cyclic extends Lists {
+    apply(list) {
+      list.items.push(list);
+    }
+  }
+  const machine = new Cyclic();
+  add(machine, 'a');
+  const copy = await loaded(await save(machine));
+  expect(read(copy, 'a')[0].items).toBe(read(copy, 'a'));
+  expect(hashOf(copy)).toBe(hashOf(machine));
+  add(machine, 'a');
+  expect(hashOf(copy)).not.toBe(hashOf(machine));
+});
+
 test('a value for another slot or group changes nothing', () => {
   const machine = new Lists();
   for (const context of [at({ slot: slotOfKey('a', 1) + 1 }), at({ groupIdx: 1 })]) {
