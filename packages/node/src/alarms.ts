@@ -12,17 +12,13 @@ export interface AlarmOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-type Executed = (event: { readonly groupIdx: number }) => void;
-
 /** The part of `Node` that the alarms use. */
-interface Node extends Pick<NodeApi, 'read' | 'isMaster'> {
+interface Node extends Pick<NodeApi, 'read' | 'isMaster' | 'waitFor'> {
   readonly timing: Timing;
   stateMachine(smId: number, options: { readonly key: string }): StateMachineHandle;
   keyed(smId: number, key: string): KeyedHandle;
   whileMaster(task: MasterTask): () => void;
   onClose(cleanUp: CleanUp): () => void;
-  on(event: 'executed', listener: Executed): unknown;
-  off(event: 'executed', listener: Executed): unknown;
 }
 
 const TIMEOUT_MS = 30_000;
@@ -68,16 +64,18 @@ export class NodeAlarms {
     const { clock } = node.timing;
     const log = new SparseLog({ clock, telemetry: this.#telemetry });
     const groups = new Map<number, GroupAlarms>();
-    const executed: Executed = ({ groupIdx }) => groups.get(groupIdx)?.changed();
     const stop = node.whileMaster(async (master) => {
-      const { groupIdx } = master;
-      const here = { consistency: 'local', allSlots: true, signal: master.signal } as const;
+      const { groupIdx, signal: mastership } = master;
+      const here = { consistency: 'local', allSlots: true, signal: mastership } as const;
       const alarms = new GroupAlarms({
         ...master,
         clock,
         timeoutMs,
         run,
-        readHere: async (query) => (await node.read(groupIdx, smId, query, here)).result,
+        readHere: (query) => node.read(groupIdx, smId, query, here),
+        // This does not use the event `executed`, because the program may remove all listeners of its node.
+        waitFor: (executedUpTo) =>
+          node.waitFor({ groupIdx, executedUpTo }, { signal: mastership, timeoutMs: TIMEOUT_MAX_MS }),
         readOwner: (query, signal) => node.stateMachine(smId, { key: query.alarmOf }).read(query, { signal }),
         handleOf: (key) => node.keyed(smId, key),
         failed: (key, error) =>
@@ -94,12 +92,10 @@ export class NodeAlarms {
       groups.delete(groupIdx);
     });
     const end = async (graceMs: number): Promise<void> => {
-      node.off('executed', executed);
       stop();
       await Promise.all(Array.from(groups.values(), (alarms) => alarms.finish(graceMs)));
     };
     const offClose = node.onClose((leftMs) => end(leftMs / 2));
-    node.on('executed', executed);
     return () => {
       offClose();
       void end(0);

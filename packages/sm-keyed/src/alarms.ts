@@ -46,7 +46,9 @@ export interface AlarmParts {
   readonly clock: Timing['clock'];
   readonly timeoutMs: number;
   /** Reads this replica, which may also have keys that are arriving or have left. */
-  readonly readHere: (query: AlarmsQuery | AlarmQuery) => Promise<unknown>;
+  readonly readHere: (query: AlarmsQuery | AlarmQuery) => Promise<{ instanceId: number; result: unknown }>;
+  /** Resolves when this replica has executed the instance. */
+  readonly waitFor: (instanceId: number) => Promise<void>;
   /** Reads the group that owns the key, linearizably. */
   readonly readOwner: (query: AlarmQuery, signal: AbortSignal) => Promise<unknown>;
   readonly handleOf: (key: string) => KeyedHandle;
@@ -71,17 +73,9 @@ export class GroupAlarms {
   /** The attempts that count for `CALLS_MAX`. */
   readonly #young = new Set<AbortController>();
   #timer: Timer | undefined;
-  #hasChanged = true;
-  #wake: (() => void) | undefined;
 
   constructor(parts: AlarmParts) {
     this.#parts = parts;
-    parts.signal.addEventListener('abort', () => this.changed());
-  }
-
-  changed(): void {
-    this.#hasChanged = true;
-    this.#wake?.();
   }
 
   /** Lets the running calls end for a while, so that the next master need not repeat them. Then it aborts them. */
@@ -97,29 +91,28 @@ export class GroupAlarms {
 
   /** Resolves when the mastership has ended. Call `finish` then. */
   async run(): Promise<void> {
-    const { signal, sleep, readHere } = this.#parts;
+    const { signal, sleep, readHere, waitFor } = this.#parts;
     let cursor: Cursor | null = null;
     while (!signal.aborted) {
-      if (!this.#hasChanged) await new Promise<void>((resolve) => (this.#wake = resolve));
-      this.#hasChanged = false;
       try {
-        const answer = (await readHere({ alarmsAfter: cursor })) as Alarms;
+        const { instanceId, result } = await readHere({ alarmsAfter: cursor });
+        const answer = result as Alarms;
         for (const [key, atMs] of answer.alarms) this.#note(key, atMs);
         cursor = answer.cursor;
-        this.#hasChanged ||= answer.hasMore;
+        let { hasMore } = answer;
         // The alarm of a deleted key stays in the heap until its time. If those are the majority, the scan begins anew.
         if (this.#heap.size > 2 * answer.size + DELETED_MAX) {
-          this.#pending = new Map(
-            Array.from(this.#attempts.values(), ({ pending }) => [idOf(pending.key), pending]),
-          );
-          [this.#heap, cursor, this.#hasChanged] = [new Heap(), null, true];
+          const running = Array.from(this.#attempts.values(), ({ pending }) => pending);
+          this.#pending = new Map(running.map((pending) => [idOf(pending.key), pending]));
+          [this.#heap, cursor, hasMore] = [new Heap(), null, true];
         }
         this.#startDue();
-        await sleep(answer.hasMore ? 0 : SCAN_EVERY_MS);
+        await sleep(hasMore ? 0 : SCAN_EVERY_MS);
+        if (!hasMore) await waitFor(instanceId + 1);
       } catch (error) {
         // A group of another kind lacks the class. In any other case, the replica cannot answer just now.
-        this.#hasChanged ||= !(error instanceof GaiosError && error.code === 'UNKNOWN_STATE_MACHINE');
-        await sleep(BACKOFF_MIN_MS);
+        const lacksClass = error instanceof GaiosError && error.code === 'UNKNOWN_STATE_MACHINE';
+        await sleep(lacksClass ? BACKOFF_MAX_MS : BACKOFF_MIN_MS);
       }
     }
     this.#timer?.cancel();
@@ -155,7 +148,6 @@ export class GroupAlarms {
 
   #start(pending: Pending): void {
     const { signal, clock, timeoutMs, failed } = this.#parts;
-    const { key } = pending;
     const controller = new AbortController();
     const makeRoom = (): void => {
       this.#young.delete(controller);
@@ -175,11 +167,11 @@ export class GroupAlarms {
       this.#attempts.delete(controller);
       const { seenMs = Infinity } = pending;
       pending.seenMs = undefined;
-      this.#note(key, Math.min(nextMs, seenMs));
+      this.#note(pending.key, Math.min(nextMs, seenMs));
       makeRoom();
     };
     const retry = (error: unknown): void => {
-      if (!signal.aborted) failed(key, error);
+      if (!signal.aborted) failed(pending.key, error);
       end(this.#backOff(pending, BACKOFF_MAX_MS));
     };
     this.#young.add(controller);
@@ -198,7 +190,7 @@ export class GroupAlarms {
     };
     const before = await confirm();
     if (before.groupIdx !== groupIdx)
-      return ((await readHere(query)) as Alarm).changes === 0
+      return ((await readHere(query)).result as Alarm).changes === 0
         ? Infinity
         : this.#backOff(pending, MOVING_MAX_MS);
     if (before.atMs > before.nowMs) return before.atMs;

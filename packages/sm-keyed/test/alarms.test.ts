@@ -189,6 +189,15 @@ test('a hand-over by balancing lets a running call finish', async () => {
   expect(new Map(sent)).toEqual(new Map(keys.map((key) => [key, false])));
 });
 
+test('the alarms go on when a program removes all listeners of its node', async () => {
+  const sent = [];
+  await start(expiring((key) => sent.push(key)));
+  for (const node of cluster.nodes) node.removeAllListeners();
+  await done(acquire('acme', 100));
+  await cluster.advance(500);
+  expect(sent).toEqual(['acme']);
+});
+
 test('unregistering or closing aborts the calls, and bad arguments are refused', async () => {
   const signals = [];
   const hang = (_key, _tenant, { signal }) => new Promise(() => signals.push(signal));
