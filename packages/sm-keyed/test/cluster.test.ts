@@ -165,6 +165,32 @@ test('a live query runs again only when its key has changed, and follows a move'
   expect((await cluster.complete(next, 300)).value).toEqual(['b', 'c']);
 });
 
+test('a live query that depends on the time yields every few seconds, and at once after a change', async () => {
+  class Timed extends Leases {
+    answer({ operations }, _query, { nowMs }) {
+      return { operations, nowMs };
+    }
+  }
+  await start({ stateMachines: () => [new Timed()] });
+  const acme = (await cluster.connect()).keyed(LEASES, 'acme');
+  const results = [];
+  const watch = async () => {
+    for await (const { operations } of acme.live({ type: 'time' })) {
+      results.push(operations);
+      if (operations === 3) return;
+    }
+  };
+  const watching = watch();
+  await cluster.advance(11_000);
+  expect(results).toEqual([0, 0, 0]);
+  for (const operations of [1, 2, 3]) {
+    await done(acme.propose({ type: 'expire' }));
+    await cluster.advance(100);
+    expect(results.at(-1)).toBe(operations);
+  }
+  await done(watching);
+});
+
 test('old entries keep their outcome under a stricter schema, and under the initial state of a new version', async () => {
   class Old extends KeyedStateMachine {
     smId = 1;
