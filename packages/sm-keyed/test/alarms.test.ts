@@ -1,5 +1,6 @@
 /** The alarms of `node.onAlarm`, on virtual time. */
 
+import { getMaxListeners } from 'node:events';
 import { afterEach, expect, test } from '@jest/globals';
 import { groupOfKey, slotOfKey } from '@gaios/machine/caller';
 import { TestCluster } from '@gaios/testkit/cluster';
@@ -217,6 +218,17 @@ test('unregistering or closing aborts the calls, and bad arguments are refused',
   await cluster.advance(500);
   await cluster.stop(cluster.leaderOf(groupOfKey('acme', 4)).nodeId);
   expect(signals[1].aborted).toBe(true);
+});
+
+test("a master's task may sleep many times at once, without a warning of a leak", async () => {
+  await start(() => {});
+  let limit;
+  cluster.leaderOf(0).whileMaster(0, async ({ signal, sleep: wait }) => {
+    await Promise.all(Array.from({ length: 20 }, () => wait(5)));
+    limit = getMaxListeners(signal);
+  });
+  await cluster.advance(100);
+  expect(limit).toBeGreaterThan(20);
 });
 
 test("a master's task gets the agreed time, and a sleep that ends with its mastership", async () => {

@@ -1,5 +1,6 @@
 /** Runs a task of `node.whileMaster` in one group: once for each mastership, and never twice at the same time. */
 
+import { setMaxListeners } from 'node:events';
 import type { ServedGroup, NodeContext } from '@gaios/engine/internal';
 import { invalid } from '@gaios/machine/internal';
 import type { Clock } from '@gaios/sm-base';
@@ -90,6 +91,8 @@ export class MasterTaskRunner {
     const { groupIdx, master, timestamps } = this.#group;
     const { version } = master.known;
     const nowMs = (): number => timestamps.agreedNowMs();
+    // Each sleep listens to the signal, and Node.js 20 takes the eleventh listener for a leak.
+    setMaxListeners(Infinity, signal);
     const sleep = (ms: number): Promise<void> => sleepUntilAborted(clock, ms, signal);
     this.#runsIn.add(groupIdx);
     // Not within the turn of the group.
