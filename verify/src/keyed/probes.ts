@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import type { TestCluster } from '@gaios/testkit/cluster';
 import { violated } from '@gaios/testkit/internal';
 import { simulate } from '@gaios/testkit/sim';
-import { encodeValue, groupOfKey, slotOfKey, type Node } from 'gaios/engine';
+import { encodeValue, groupOfKey, slotOfKey, type Node } from 'gaios';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { GROUPS, TIMERS, Timers, type Bell } from './timers.ts';
 
