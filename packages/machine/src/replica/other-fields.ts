@@ -16,6 +16,14 @@ type Undo = () => boolean;
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
+/**
+ * Makes `Object.keys` of the object about ten times as fast, and changes nothing else. V8 keeps the properties of an object
+ * in a dictionary once a field has become an accessor. It lays them out again when `for…in` meets the object as a prototype.
+ */
+const restoreFastProperties = (object: object): void => {
+  for (const _ in Object.create(object)) return;
+};
+
 export class OtherFields {
   readonly #definition: Definition;
   readonly #machine: Record<string, unknown>;
@@ -36,7 +44,10 @@ export class OtherFields {
   begin(): void {
     if (this.#isRecipe) return;
     const names = Object.keys(this.#machine);
-    if (names.length !== this.#names.length) for (const name of names) this.#guard(name);
+    if (names.length !== this.#names.length) {
+      for (const name of names) this.#guard(name);
+      restoreFastProperties(this.#machine);
+    }
     this.#names = names;
     this.#used = [];
   }

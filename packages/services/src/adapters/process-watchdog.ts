@@ -81,7 +81,7 @@ export class ProcessWatchdog implements Watchdog {
   #run = 0;
   #depth = 0;
   #name = '';
-  /** Asked once for all handlers of an entry, since it takes as long as a small handler. */
+  /** Asked once for all handlers of an entry. */
   #isDebugged = false;
   #current: HandlerRun | OtherRun | undefined;
   readonly #label = (): object => ({
