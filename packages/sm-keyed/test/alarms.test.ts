@@ -1,5 +1,6 @@
 /** The alarms of `node.onAlarm`, on virtual time. */
 
+import { getMaxListeners } from 'node:events';
 import { afterEach, expect, test } from '@jest/globals';
 import { groupOfKey, slotOfKey } from '@gaios/handles/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
@@ -189,6 +190,15 @@ test('a hand-over by balancing lets a running call finish', async () => {
   expect(new Map(sent)).toEqual(new Map(keys.map((key) => [key, false])));
 });
 
+test('the alarms go on when a program removes all listeners of its node', async () => {
+  const sent = [];
+  await start(expiring((key) => sent.push(key)));
+  for (const node of cluster.nodes) node.removeAllListeners();
+  await done(acquire('acme', 100));
+  await cluster.advance(500);
+  expect(sent).toEqual(['acme']);
+});
+
 test('unregistering or closing aborts the calls, and bad arguments are refused', async () => {
   const signals = [];
   const hang = (_key, _tenant, { signal }) => new Promise(() => signals.push(signal));
@@ -208,6 +218,17 @@ test('unregistering or closing aborts the calls, and bad arguments are refused',
   await cluster.advance(500);
   await cluster.stop(cluster.leaderOf(groupOfKey('acme', 4)).nodeId);
   expect(signals[1].aborted).toBe(true);
+});
+
+test("a master's task may sleep many times at once, without a warning of a leak", async () => {
+  await start(() => {});
+  let limit;
+  cluster.leaderOf(0).whileMaster(0, async ({ signal, sleep: wait }) => {
+    await Promise.all(Array.from({ length: 20 }, () => wait(5)));
+    limit = getMaxListeners(signal);
+  });
+  await cluster.advance(100);
+  expect(limit).toBeGreaterThan(20);
 });
 
 test("a master's task gets the agreed time, and a sleep that ends with its mastership", async () => {
