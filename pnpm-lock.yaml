@@ -551,9 +551,6 @@ importers:
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../typed/machine
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -627,6 +624,9 @@ importers:
       '@gaios/operations':
         specifier: workspace:*
         version: link:../operations
+      '@gaios/plugin':
+        specifier: workspace:*
+        version: link:../typed/plugin
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -639,6 +639,9 @@ importers:
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../typed/serving
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -807,6 +810,9 @@ importers:
       '@gaios/operations':
         specifier: workspace:*
         version: link:../operations
+      '@gaios/plugin':
+        specifier: workspace:*
+        version: link:../typed/plugin
       '@gaios/recipes':
         specifier: workspace:*
         version: link:../typed/recipes
@@ -819,6 +825,9 @@ importers:
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../typed/serving
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -883,9 +892,9 @@ importers:
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
-      '@gaios/machine':
+      '@gaios/schemas':
         specifier: workspace:*
-        version: link:../typed/machine
+        version: link:../schemas
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
@@ -950,15 +959,9 @@ importers:
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../typed/machine
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
-      '@gaios/releases':
-        specifier: workspace:*
-        version: link:../typed/releases
       '@gaios/schemas':
         specifier: workspace:*
         version: link:../schemas
@@ -1086,6 +1089,9 @@ importers:
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../typed/serving
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -1198,6 +1204,51 @@ importers:
         specifier: ^4.6.7
         version: 4.6.7
 
+  packages/typed/plugin:
+    dependencies:
+      '@gaios/backups':
+        specifier: workspace:*
+        version: link:../../backups
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/operations':
+        specifier: workspace:*
+        version: link:../../operations
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../recipes
+      '@gaios/releases':
+        specifier: workspace:*
+        version: link:../releases
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../../schemas
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../serving
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+      '@gaios/sm-sqlite':
+        specifier: workspace:*
+        version: link:../sm-sqlite
+      '@gaios/sm-sqlite-base':
+        specifier: workspace:*
+        version: link:../../sm-sqlite-base
+      tsx:
+        specifier: 'catalog:'
+        version: 4.23.15
+
   packages/typed/recipes:
     dependencies:
       '@gaios/codec':
@@ -1240,6 +1291,40 @@ importers:
       lodash:
         specifier: ^4.18.1
         version: 4.18.1
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
+  packages/typed/serving:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/schemas':
+        specifier: workspace:*
+        version: link:../../schemas
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../../services
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+    devDependencies:
+      '@gaios/releases':
+        specifier: workspace:*
+        version: link:../releases
       zod:
         specifier: ^4.6.7
         version: 4.6.7
@@ -1395,6 +1480,9 @@ importers:
       '@gaios/services':
         specifier: workspace:*
         version: link:../packages/services
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../packages/typed/serving
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../packages/sm-base

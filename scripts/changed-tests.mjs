@@ -26,10 +26,12 @@ export const TESTED_IN = {
     util: ['cluster'],
   },
   'packages/services': {
+    serving: ['clients'],
+  },
+  'packages/typed/serving': {
+    calls: ['machines'],
     classes: ['releases'],
     leader: ['machines'],
-    live: ['clients'],
-    serving: ['clients', 'machines'],
     skips: ['machines', 'watchdog'],
   },
   'packages/cli': {

@@ -76,7 +76,7 @@ export const ADVICE = {
     file: 'engine/src/audits/bytes/state-rounds.ts',
     says: 'make the hash faster',
   },
-  'handler given up': { file: 'services/src/skips/skip-filter.ts', says: 'gaios machine skip' },
+  'handler given up': { file: 'typed/serving/src/skips/skip-filter.ts', says: 'gaios machine skip' },
   'handler refused': {
     file: 'typed/machine/src/replica/skips.ts',
     says: 'an operator has refused its calls',
@@ -86,8 +86,8 @@ export const ADVICE = {
   'upgrade held': { file: report, says: 'is held. Release it with' },
   'never called': { file: report, says: 'might begin there with the old class' },
   'migration cannot be tried': { file: report, says: 'To go ahead without that' },
-  'release held': { file: 'services/src/releases/choice.ts', says: 'the release is held' },
-  'release needs a confirmation': { file: 'services/src/releases/choice.ts', says: 'To switch anyway' },
+  'release held': { file: 'typed/serving/src/releases/choice.ts', says: 'the release is held' },
+  'release needs a confirmation': { file: 'typed/serving/src/releases/choice.ts', says: 'To switch anyway' },
   'confirmation in the status': {
     file: 'operations/src/console/releases.ts',
     says: 'If that is safe, confirm it',
@@ -98,8 +98,11 @@ export const ADVICE = {
     says: 'gaios master transfer',
   },
   'checkpoint in the console': { file: 'operations/src/console/group-commands.ts', says: 'Make one now' },
-  'trial interrupted': { file: 'services/src/machines/trials/local-trial.ts', says: 'repeat the trial with' },
-  'trial silent': { file: 'services/src/machines/trials/trial-requests.ts', says: 'has ended for good' },
+  'trial interrupted': {
+    file: 'typed/serving/src/machines/trials/local-trial.ts',
+    says: 'repeat the trial with',
+  },
+  'trial silent': { file: 'typed/serving/src/machines/trials/trial-requests.ts', says: 'has ended for good' },
 
   // Backups
   'slot in conflict': {

@@ -44,8 +44,7 @@ const SHORT = 'a call that may do less than it was asked is checked';
 
 const FOLDER_CYCLES = 'folders form no cycle';
 const PACKAGE_CYCLES = 'packages form no cycle';
-const UNTYPED = 'the packages for StateMachines need no typed machines';
-const UNTYPED_SERVICES = 'the services for StateMachines load no typed machines';
+const UNTYPED = 'only gaios and its tools import from packages/typed';
 const CODES = 'an error code is raised only in its layer, or above';
 
 /** Pairs of a file of the engine and a file that it imports. */
@@ -61,14 +60,12 @@ const RAISES_LATE = runtime(`import { GaiosError } from '@gaios/sm-base'; throw 
 const TYPED_VALUE = `import { x } from '@gaios/machine';`;
 const TYPED_TYPE = `import type { X } from '@gaios/machine/caller';`;
 
-/** A file that serves `StateMachine`s, and the shared file `machines/y.ts`. */
-const served = (own: string, shared = ''): Sources => ({
-  'packages/services/src/bytes/x.ts': own,
-  'packages/services/src/machines/y.ts': shared,
-});
-
 const broken: readonly (readonly [string, Sources])[] = [
   [UNTYPED, { 'proto/src/x.ts': TYPED_TYPE }],
+  [UNTYPED, { 'packages/services/src/x.ts': TYPED_TYPE }],
+  [UNTYPED, { 'packages/node/src/node.ts': TYPED_VALUE }],
+  [UNTYPED, { 'packages/node/src/assembly.ts': TYPED_TYPE }],
+  [UNTYPED, { 'examples/kv/src/x.ts': TYPED_VALUE }],
   [
     UNTYPED,
     {
@@ -76,8 +73,6 @@ const broken: readonly (readonly [string, Sources])[] = [
       'packages/codec/src/x.ts': TYPED_VALUE,
     },
   ],
-  [UNTYPED_SERVICES, served(TYPED_TYPE)],
-  [UNTYPED_SERVICES, served(`import { y } from '../machines/y.ts';`, TYPED_VALUE)],
   [FOLDER_CYCLES, importing(['a/x.ts', '../b/x.ts'], ['b/y.ts', '../a/y.ts'])],
   [
     FOLDER_CYCLES,
@@ -170,11 +165,11 @@ const kept: readonly (readonly [string, Sources])[] = [
     UNTYPED,
     {
       'packages/typed/client/src/x.ts': TYPED_VALUE,
+      'packages/node/src/typed-link.ts': TYPED_VALUE,
+      'packages/node/src/node.ts': TYPED_TYPE,
       'proto/src/x.ts': `import { x } from '@gaios/handles/internal';`,
     },
   ],
-  [UNTYPED_SERVICES, served(`import type { Y } from '../machines/y.ts';`, TYPED_VALUE)],
-  [UNTYPED_SERVICES, served(`import { y } from '../machines/y.ts';`, TYPED_TYPE)],
   [FOLDER_CYCLES, importing(['a/x.ts', '../b/x.ts'], ['a/y.ts', './deep/x.ts'], ['a/deep/y.ts', '../x.ts'])],
   [PACKAGE_CYCLES, RAISES_LATE],
   [CODES, { ...codeIn('sm-base'), ...RAISES_LATE }],

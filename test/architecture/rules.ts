@@ -41,14 +41,15 @@ const BELOW_ENGINE = [
   '@gaios/proto/client',
 ];
 
-const BELOW_RUNTIME = [
-  ...BELOW_ENGINE,
-  '@gaios/schemas',
-  '@gaios/handles',
+const BELOW_RUNTIME = [...BELOW_ENGINE, '@gaios/schemas', '@gaios/handles'];
+
+const WITH_TYPED = [
+  ...BELOW_RUNTIME,
   '@gaios/machine',
   '@gaios/machine/caller',
   '@gaios/machine/caller/internal',
   '@gaios/releases',
+  '@gaios/serving',
 ];
 
 /** Every folder with a package, and the packages that it may import. Imports only point downwards. */
@@ -138,6 +139,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/operations': impure(
     '@gaios/operations',
     '@gaios/backups',
+    '@gaios/backups/restore/internal',
     '@gaios/backups/util/internal',
     ...BELOW_RUNTIME,
     '@gaios/transport-ws',
@@ -147,9 +149,23 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/autopilot/placement/internal',
     '@gaios/services',
   ),
+  'packages/typed/serving': impure('@gaios/serving', ...WITH_TYPED, '@gaios/engine', '@gaios/services'),
+  'packages/typed/plugin': impure(
+    '@gaios/plugin',
+    ...WITH_TYPED,
+    '@gaios/engine',
+    '@gaios/services',
+    '@gaios/backups',
+    '@gaios/backups/restore/internal',
+    '@gaios/operations',
+    '@gaios/sm-sqlite-base',
+    '@gaios/sm-sqlite',
+    '@gaios/recipes',
+  ),
   'packages/node': impure(
     'gaios',
-    ...BELOW_RUNTIME,
+    ...WITH_TYPED,
+    '@gaios/plugin',
     '@gaios/storage-sqlite',
     '@gaios/transport-ws',
     '@gaios/engine',
@@ -163,7 +179,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/backups/restore/internal',
     '@gaios/backups/util/internal',
     '@gaios/sm-sqlite-base',
-    // A release may import these two, so the node provides them.
+    '@gaios/backups/libraries/internal',
+    '@gaios/recipes/opt-in/internal',
     '@gaios/sm-sqlite',
     '@gaios/recipes',
   ),
@@ -185,7 +202,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/sm-keyed',
     '@gaios/threads',
     '@gaios/services',
-    ...BELOW_RUNTIME,
+    ...WITH_TYPED,
+    '@gaios/plugin',
     '@gaios/client',
     '@gaios/transport-ws',
     'gaios',
@@ -207,7 +225,9 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/recipes',
     '@gaios/recipes/client',
     '@gaios/releases/register',
-    ...BELOW_RUNTIME,
+    '@gaios/plugin/replay/internal',
+    ...WITH_TYPED,
+    '@gaios/plugin',
     '@gaios/storage-sqlite',
     'gaios',
     'gaios/internal',
@@ -222,10 +242,10 @@ export const layers: Readonly<Record<string, Layer>> = {
   verify: impure(
     '@gaios/verify',
     '@gaios/services',
-    ...BELOW_RUNTIME,
+    ...WITH_TYPED,
+    '@gaios/plugin',
     'gaios',
     'gaios/internal',
-    'gaios/engine',
     'gaios/migrate',
     '@gaios/cli',
     '@gaios/storage-sqlite',
@@ -241,7 +261,8 @@ export const layers: Readonly<Record<string, Layer>> = {
   // Measures the whole system, and each part by itself.
   bench: impure(
     '@gaios/bench',
-    ...BELOW_RUNTIME,
+    ...WITH_TYPED,
+    '@gaios/plugin',
     '@gaios/storage-sqlite',
     '@gaios/sm-sqlite-base',
     '@gaios/sm-sqlite',
@@ -387,7 +408,7 @@ export const engineKnowsNoHttp: Rule = ({ files }) =>
 /** The services get `ServedGroup` and `ServedRuntime`. These other types would open all of a group to them. */
 export const servicesUseServedGroup: Rule = ({ files }) =>
   files
-    .filter(({ path }) => path.startsWith('packages/services/src/'))
+    .filter(({ path }) => /^packages\/(services|typed\/serving)\/src\//.test(path))
     .flatMap((file) => using(file, ['type Group', 'type Runtime', 'type Calls']));
 
 /** Operations and backups get `OperatedGroup` and `OperatedRuntime`, for the same reason. */
@@ -475,16 +496,6 @@ export const packageGraph = ({ files }: Workspace): Graph =>
 /** It holds whatever the table of layers allows. */
 export const noPackageCycles: Rule = (workspace) => cyclesIn(packageGraph(workspace));
 
-/** The packages of typed machines. */
-const TYPED = ['machine', 'recipes', 'releases', 'sm-sqlite'].map((name) => `packages/typed/${name}`);
-
-/** The packages that run or call a `StateMachine`, and that need no typed machine for that. */
-const UNTYPED =
-  /^(proto|packages\/(engine|autopilot|threads|sm-folder|sm-keyed|sm-sqlite-base|schemas|handles|client-base))$/;
-
-/** The folders of the services that serve `StateMachine`s, to handles and through the client port. */
-const UNTYPED_SERVICES = /^packages\/services\/src\/(bytes|clients)\//;
-
 /** Returns the start, and all that it leads to in the graph. */
 const reachedFrom = (graph: Graph, start: readonly string[]): Set<string> => {
   const reached = new Set(start);
@@ -492,40 +503,29 @@ const reachedFrom = (graph: Graph, start: readonly string[]): Set<string> => {
   return reached;
 };
 
-/** Follows the imports of these packages through all other packages. Imports of types count, too. */
-export const packagesNeedNoTypedMachines: Rule = (workspace) => {
-  const graph = packageGraph(workspace);
-  return [...graph.keys()]
-    .filter((folder) => UNTYPED.test(folder))
-    .flatMap((folder) =>
-      [...reachedFrom(graph, [folder])]
-        .filter((reached) => TYPED.includes(reached))
-        .map((typed) => `${folder} depends on ${typed}`),
-    );
-};
+const isTyped = (path: string | undefined): boolean => path?.startsWith('packages/typed/') === true;
 
-/**
- * These folders import nothing of typed machines, and neither does any file that they load. Files from which they take only
- * types are not followed, because the table of requests and the router have the types of both kinds of machine.
- */
-export const servicesLoadNoTypedMachines: Rule = ({ files }) => {
-  const loading = files.map((file) => ({
-    ...file,
-    imports: file.imports.filter(({ typeOnly }) => !typeOnly),
-  }));
-  const own = files.filter(({ path }) => UNTYPED_SERVICES.test(path)).map(({ path }) => path);
-  const loaded = reachedFrom(graphOf(relativeImports(loading)), own);
-  return files
-    .filter(({ path }) => loaded.has(path))
+/** The files of `gaios` that name typed machines: its entries, and the one link from `gaios/engine`. */
+const ASSEMBLING = /^packages\/node\/src\/(index|internal|migrate|typed-link)\.ts$/;
+/** The methods of `Node` have the types of typed handles in their signatures. */
+const NAMING_TYPES = 'packages/node/src/node.ts';
+/** The command and the testkit serve both kinds of machine, and sit above `gaios`. No node needs them. */
+const ABOVE_BOTH = /^packages\/(cli|testkit)\//;
+/** The product, and the examples that must run without typed machines. */
+const BORDERED = /^(packages|proto|examples\/(echo|election|kv|store))\//;
+
+/** Imports of types count, too. */
+export const typedMachinesStayInTheirFolder: Rule = ({ files }) =>
+  files
+    .filter(({ path }) => BORDERED.test(path) && !isTyped(path))
+    .filter(({ path }) => !ASSEMBLING.test(path) && !ABOVE_BOTH.test(path))
     .flatMap(({ path, imports }) =>
       imports
         .filter(
-          ({ specifier, typeOnly }) =>
-            TYPED.includes(ownerOf(specifier) ?? '') && (!typeOnly || own.includes(path)),
+          ({ specifier, typeOnly }) => isTyped(ownerOf(specifier)) && !(typeOnly && path === NAMING_TYPES),
         )
-        .map(({ specifier }) => `${path} imports ${specifier}, although StateMachines need that file`),
+        .map(({ specifier }) => `${path} imports ${specifier}, which is in packages/typed`),
     );
-};
 
 /** A package raises its own codes and those of the packages below it. It may react to any, since they come over the wire. */
 export const codesAreRaisedInTheirLayer: Rule = (workspace) => {
@@ -606,7 +606,7 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
 
 /** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
 const RUNTIME =
-  /^packages\/(engine|autopilot|threads|sm-folder|sm-keyed|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
+  /^packages\/(engine|autopilot|threads|sm-folder|sm-keyed|services|typed\/(serving|plugin)|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>
@@ -664,8 +664,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   'there are no import cycles': noCycles,
   'folders form no cycle': noFolderCycles,
   'packages form no cycle': noPackageCycles,
-  'the packages for StateMachines need no typed machines': packagesNeedNoTypedMachines,
-  'the services for StateMachines load no typed machines': servicesLoadNoTypedMachines,
+  'only gaios and its tools import from packages/typed': typedMachinesStayInTheirFolder,
   'an error code is raised only in its layer, or above': codesAreRaisedInTheirLayer,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,
   'exports are listed by name': exportsAreListed,

@@ -10,11 +10,12 @@ const EXCEPTIONS = [
   'packages/codec/test/support.ts',
   'packages/core/test/support.ts',
   'packages/typed/releases/test/project.ts',
-  'packages/services/test/releases/fleet.ts',
+  'packages/typed/serving/test/releases/fleet.ts',
   'packages/typed/sm-sqlite/test/support/each-option.ts',
   'packages/typed/sm-sqlite/test/support/numbers.ts',
   'packages/typed/sm-sqlite/test/support/released-log.ts',
   'packages/typed/sm-sqlite/test/support/strict-log.ts',
+  'packages/services/test/clients/users.ts',
   'packages/transport-ws/test/support.ts',
 ];
 

@@ -3,7 +3,7 @@
 import { afterEach, jest } from '@jest/globals';
 import { encodeValue } from '../../packages/codec/src/index.ts';
 import { encodeEntry } from '../../packages/typed/machine/src/index.ts';
-import { LocalMachine } from '../../packages/services/src/machines/local-machine.ts';
+import { LocalMachine } from '../../packages/typed/serving/src/machines/local-machine.ts';
 
 let nonce = 0;
 const random = { nextInteger: () => ++nonce };

@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { MemoryDisk, MemoryLogStorage, MemoryVolume, SeededRandom, VirtualClock } from '@gaios/testkit';
 import { Node, SnapshotStateMachine } from 'gaios';
 import { ABORT_START } from 'gaios/internal';
-import { asClasses, counter, release } from '../../packages/services/test/releases/fleet.ts';
+import { asClasses, counter, release } from '../../packages/typed/serving/test/releases/fleet.ts';
 import { AddressedNetwork } from '../src/identity/network.ts';
 
 const REPLACE_AFTER_MS = 120_000;

@@ -67,3 +67,24 @@ export type {
   Urgency,
   ViewOptions,
 } from './types.ts';
+export { smIdOf } from './protocol/classes.ts';
+export type {
+  HandlerFailures,
+  MachineStatus,
+  PendingUpgrade,
+  StoppedChannel,
+  StuckChannel,
+} from './protocol/machine-status.ts';
+export type {
+  DeadLetter,
+  DeadLettersResult,
+  DeliveryEntry,
+  Idempotency,
+  LastReceived,
+  Message,
+  MessageInDoubt,
+  MigrationCost,
+  Receipt,
+  Skip,
+  SwitchTrial,
+} from './protocol/typed-requests.ts';

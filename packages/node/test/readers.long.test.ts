@@ -6,16 +6,18 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readerStarter } from '@gaios/services/internal';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { builtProgram } from '../../../test/support/built-program.ts';
 import { connect } from '../../typed/client/src/index.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
+import { readerStarter } from '@gaios/serving/internal';
 
 // Readers run the build, because they would take three times as long to start from the sources.
-const READER = fileURLToPath(new URL('../dist/reader-main.js', import.meta.url));
-jest.unstable_mockModule('../src/readers.ts', () => ({ findReader: () => readerStarter([READER]) }));
+const READER = fileURLToPath(new URL('../../typed/plugin/dist/reader-main.js', import.meta.url));
+jest.unstable_mockModule('../../typed/plugin/src/readers.ts', () => ({
+  findReader: () => readerStarter([READER]),
+}));
 const { Node } = await import('../src/index.ts');
 const { closeAll, closesLater, runAlone } = await import('@gaios/test-harness/alone');
 const { Reports } = await import('./reports.ts');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { encodeState, encodeValue } from '@gaios/codec';
 import { LOCK_SM_ID, MAP_SM_ID, QUEUE_SM_ID } from '../../typed/recipes/src/shared/ids.ts';
-import { examineCheckpoint } from '../src/examine-checkpoint.ts';
+import { examineCheckpoint } from '../src/internal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-undecodable-'));
 afterAll(() => rmSync(folder, { recursive: true }));

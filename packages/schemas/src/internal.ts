@@ -5,3 +5,5 @@ export type { Schema } from './schema.ts';
 export { checkUnchanged } from './unchanged.ts';
 export { validate } from './validate.ts';
 export { isSynchronous } from './zod-promises.ts';
+export { fingerprintOfCall } from './fingerprint.ts';
+export { processHeap } from './heap-room.ts';

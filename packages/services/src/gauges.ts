@@ -1,6 +1,6 @@
 /** Reads the gauges of machines from their status. */
 
-import type { MachineStatus } from '@gaios/machine';
+import type { MachineStatus } from '@gaios/handles/internal';
 import type { Reading } from '@gaios/engine/internal';
 import type { ServiceMetricName } from './api/service-metrics.ts';
 import type { MachineServices } from './serving/machine-services.ts';

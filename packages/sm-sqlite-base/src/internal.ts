@@ -18,3 +18,4 @@ export {
   rebuildIndexes,
 } from './checkpoints/examine.ts';
 export type { SqlRules, TypedDatabase } from './sql/rules.ts';
+export { isDatabase } from './checkpoints/examine.ts';

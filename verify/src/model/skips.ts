@@ -10,7 +10,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Configuration } from '@gaios/core';
 import { GaiosError } from '@gaios/sm-base';
-import { skipProtocol, type SkipRecord } from '@gaios/services/internal';
+import type { SkipRecord } from '@gaios/services/internal';
+import { skipProtocol } from '@gaios/serving/internal';
 
 const { atStart, ledgerAfter, SkipCommand, withSkips } = skipProtocol;
 type Ledger = skipProtocol.Ledger;

@@ -375,3 +375,5 @@ export const node = (name: string): string => `packages/node/src/${name}.ts`;
 export const checkpoint = (name: string): string => `packages/checkpoint/src/${name}.ts`;
 export const master = (name: string): string => `packages/master/src/${name}.ts`;
 export const sqliteBase = (name: string): string => `packages/sm-sqlite-base/src/${name}.ts`;
+export const serving = (name: string): string => `packages/typed/serving/src/${name}.ts`;
+export const plugin = (name: string): string => `packages/typed/plugin/src/${name}.ts`;

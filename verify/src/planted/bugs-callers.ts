@@ -1,6 +1,16 @@
 /** Planted bugs in callers, feeds, idempotency keys, live views and derived keys (verify/README.md, "Callers"). */
 
-import { bug, oneVoter, handles, machine, probe, services, type ByCallers, type PlantedBug } from './bug.ts';
+import {
+  bug,
+  oneVoter,
+  handles,
+  machine,
+  probe,
+  services,
+  serving,
+  type ByCallers,
+  type PlantedBug,
+} from './bug.ts';
 
 const inMemory: ByCallers = { by: 'callers', name: 'callers', given: oneVoter };
 const onSqlite: ByCallers = { ...inMemory, name: 'sqlite-callers' };
@@ -10,8 +20,8 @@ const withFaults: ByCallers = { by: 'callers', name: 'callers', given: { voters:
 
 const SESSIONS = machine('replica/sessions');
 const KEYS = machine('strict/idempotency');
-const DERIVED = services('serving/derived-keys');
-const SUBSCRIPTIONS = services('serving/watchers/subscriptions');
+const DERIVED = serving('calls/derived-keys');
+const SUBSCRIPTIONS = serving('calls/watchers/subscriptions');
 
 export const callerBugs = {
   'unstarted-group-unknown': bug(
@@ -58,7 +68,7 @@ export const callerBugs = {
     },
   ),
   'replies-by-part': bug('callers', 'a caller gets the reply of another in its entry', inMemory, {
-    file: services('machines/commands/batches'),
+    file: serving('machines/commands/batches'),
     find: 'reply.replies?.[index] ?? reply',
     replace: 'reply.replies?.[index % (batch.parts[0]?.commands.length ?? 1)] ?? reply',
   }),
@@ -82,7 +92,7 @@ export const callerBugs = {
     },
   ),
   'search-skips-filter': bug('feeds', 'a watcher that catches up gets the events of others', onSqlite, {
-    file: services('serving/watchers/feed-index'),
+    file: serving('calls/watchers/feed-index'),
     find: 'keys.some(isOwn) && feed.passes(event, watcher)',
     replace: 'keys.some(isOwn) && watcher.length > 0',
   }),
@@ -143,7 +153,7 @@ export const callerBugs = {
 
   // A6
   'live-of-another-argument': bug('live', 'watchers with different arguments share a run', onSqlite, {
-    file: services('live/results'),
+    file: serving('live/results'),
     find: 'digest(view, argument)',
     replace: 'digest(view, argument.subarray(0, 0))',
   }),
@@ -154,7 +164,7 @@ export const callerBugs = {
     'a node that lags gives a watcher an earlier result',
     probe('staleLiveView'),
     {
-      file: services('live/live-views'),
+      file: serving('live/live-views'),
       find: 'await machine.read(options);',
       replace: 'await Promise.resolve();',
     },
@@ -172,7 +182,7 @@ export const callerBugs = {
     replace: 'this.changes += Number(instanceId < 50);\n    const held',
   }),
   'live-without-sweep': bug('live', 'a live view runs again only after a hint', inMemory, {
-    file: services('live/live-views'),
+    file: serving('live/live-views'),
     find: 'return poll.turn();',
     replace: 'return 0;',
   }),

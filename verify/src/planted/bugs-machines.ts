@@ -1,6 +1,15 @@
 /** Planted bugs in machines (verify/README.md, "Machines"). */
 
-import { handles, machine, engine, services, probe, type ByJournal, type PlantedBug } from './bug.ts';
+import {
+  handles,
+  machine,
+  engine,
+  services,
+  probe,
+  serving,
+  type ByJournal,
+  type PlantedBug,
+} from './bug.ts';
 
 /** These bugs need no fault, so the run is short. */
 const journal: ByJournal = {
@@ -144,7 +153,7 @@ export const machineBugs = {
     does: 'a view does not wait for a read index',
     change: [
       {
-        file: services('machines/local-machine'),
+        file: serving('machines/local-machine'),
         find: 'this.group.read(options,',
         replace: "this.group.read({ ...options, consistency: 'local' },",
       },
@@ -272,7 +281,7 @@ export const machineBugs = {
     does: 'the leader proposes ticks before a timer is due',
     change: [
       {
-        file: services('leader/ticker'),
+        file: serving('leader/ticker'),
         find: 'this.#untilMs(timerMs) === 0',
         replace: 'this.#untilMs(timerMs) <= 3_000',
       },
@@ -308,7 +317,7 @@ export const machineBugs = {
     does: 'a node judges a cursor without a read barrier',
     change: [
       {
-        file: services('serving/watchers/feed'),
+        file: serving('calls/watchers/feed'),
         find: "if (typeof found === 'string' || isNothing(found)) {",
         replace: 'if (isNothing(found)) {',
       },
@@ -320,7 +329,7 @@ export const machineBugs = {
     does: 'a node tells a watcher that nothing has happened, without making sure that it is not cut off',
     change: [
       {
-        file: services('serving/watchers/feed'),
+        file: serving('calls/watchers/feed'),
         find: "if (typeof found === 'string' || isNothing(found)) {",
         replace: "if (typeof found === 'string') {",
       },
@@ -332,7 +341,7 @@ export const machineBugs = {
     does: 'a cursor of another history is served',
     change: [
       {
-        file: services('serving/watchers/feed'),
+        file: serving('calls/watchers/feed'),
         find: 'gid !== group.gid || groupIdx',
         replace: 'gid === 0 || groupIdx',
       },
@@ -344,7 +353,7 @@ export const machineBugs = {
     does: 'every replica performs the effects that it executes, also in a replay',
     change: [
       {
-        file: services('leader/effect-runner'),
+        file: serving('leader/effect-runner'),
         find: 'if (this.#term === undefined && !machine.group.leads) return;',
         replace: '',
       },
@@ -361,7 +370,7 @@ export const machineBugs = {
     does: 'a master performs only what is added while it is the master',
     change: [
       {
-        file: services('leader/effect-runner'),
+        file: serving('leader/effect-runner'),
         find: 'attempts: new Set(), seen: 0 }',
         replace: 'attempts: new Set(), seen: this.#machine.replica.header(0).effectsAdded }',
       },
@@ -385,7 +394,7 @@ export const machineBugs = {
     does: 'a performer that hangs is not aborted',
     change: [
       {
-        file: services('leader/effect-runner'),
+        file: serving('leader/effect-runner'),
         find: 'clock.setTimer(timeoutMs, () =>',
         replace: 'clock.setTimer(Infinity, () =>',
       },
@@ -397,7 +406,7 @@ export const machineBugs = {
     does: 'an entry is removed although its performer threw',
     change: [
       {
-        file: services('leader/effect-runner'),
+        file: serving('leader/effect-runner'),
         find: 'await this.#perform(attempt, controller)',
         replace:
           "await this.#perform(attempt, controller).catch(() => ({ status: 'done', value: undefined }))",

@@ -1,7 +1,7 @@
 /** Planted bugs in messages, their backups, and durations (verify/README.md, "Messages and durations"). */
 
 import type { Fault } from '@gaios/testkit/sim';
-import { backups, bug, machine, services, type ByBank, type PlantedBug } from './bug.ts';
+import { backups, bug, machine, serving, type ByBank, type PlantedBug } from './bug.ts';
 
 /** A short run, for the bugs that need no fault. */
 const calm: ByBank = {
@@ -52,7 +52,7 @@ const lateAdvances = under(
 const CHANNELS = machine('strict/channels');
 const INBOX = machine('strict/inbox');
 const DURATIONS = machine('strict/durations');
-const STOPWATCH = services('leader/stopwatch');
+const STOPWATCH = serving('leader/stopwatch');
 
 export const messageBugs = {
   // G1

@@ -1,6 +1,6 @@
 /** Planted bugs in releases, their switches and their adoption (verify/README.md, "Releases"). */
 
-import { bug, engine, machine, oneVoter, probe, services, type ByReleases, type PlantedBug } from './bug.ts';
+import { bug, engine, machine, oneVoter, probe, services, serving, type ByReleases, type PlantedBug } from './bug.ts';
 
 /** A short run in which one voter gets these changes without faults. */
 const calm = (...changes: ByReleases['changes']): ByReleases => ({
@@ -20,8 +20,8 @@ const SWITCH = machine('strict/switch');
 const TAKEOVER = machine('memory/takeover');
 const ORDER = machine('memory/migration-order');
 const TABLES = 'packages/typed/sm-sqlite/src/tables/strict-tables.ts';
-const LOCAL_TRIAL = services('machines/trials/local-trial');
-const CHOICE = services('releases/choice');
+const LOCAL_TRIAL = serving('machines/trials/local-trial');
+const CHOICE = serving('releases/choice');
 
 export const releaseBugs = {
   // W1
@@ -84,7 +84,7 @@ export const releaseBugs = {
     replace: "if (unpacked.hash === '')",
   }),
   'raw-switch-taken': bug('releases', 'any caller of `propose` can send code', probe('rawSwitch'), {
-    file: services('serving/machine-services'),
+    file: serving('calls/typed-services'),
     find: 'smIds.find((each) => released.has(each))',
     replace: 'smIds.find((each) => released.has(-each))',
   }),
@@ -118,7 +118,7 @@ export const releaseBugs = {
     },
   ),
   'trial-in-one-group': bug('releases', 'a release is tried only in group 0', probe('failingInOneGroup'), {
-    file: services('releases/trials'),
+    file: serving('releases/trials'),
     find: 'const all = groups.groupIdxs',
     replace: 'const all = groups.groupIdxs.slice(0, 1)',
   }),
@@ -265,7 +265,7 @@ export const releaseBugs = {
     'a step that some group has not run cannot be corrected without a person',
     onSqlite(given(calm('correction'), { groups: 3, operationsPerSecond: 5 })),
     {
-      file: services('releases/trials'),
+      file: serving('releases/trials'),
       find: 'changedStep > (fewest.get(smId) ?? Infinity)',
       replace: 'changedStep > 1 + (fewest.get(smId) ?? Infinity)',
     },
@@ -346,7 +346,7 @@ export const releaseBugs = {
     'an adoption waits for a replica that has left its group',
     probe('removedReplica'),
     {
-      file: services('classes/adoption'),
+      file: serving('classes/adoption'),
       find: 'return !isLeftOut || isExecuting;',
       replace: 'return true;',
     },
@@ -356,7 +356,7 @@ export const releaseBugs = {
     'an adoption ends while a removed replica that has switched is stalled, and keeps its old log',
     probe('stalledRemovedReplica'),
     {
-      file: services('classes/adoption'),
+      file: serving('classes/adoption'),
       find: '?? this.#lastHistory;',
       replace: '?? this.#lastHistory.slice(0, 0);',
     },
@@ -384,7 +384,7 @@ export const releaseBugs = {
       replace: "kept?.verdict.error === ''",
     },
     {
-      file: services('releases/switches'),
+      file: serving('releases/switches'),
       find: 'checked.needsTrial !== true || replica.voidSwitch(group.groupIdx)?.to !== to',
       replace: 'checked.needsTrial !== true',
     },
@@ -394,7 +394,7 @@ export const releaseBugs = {
     'the marker of a trial is not synced',
     given(calm('migration'), { mix: 'checkpoints' }),
     {
-      file: services('machines/trials/markers'),
+      file: serving('machines/trials/markers'),
       find: 'await files.syncFolder(each);',
       replace: 'await files.stat(each);',
     },
@@ -404,7 +404,7 @@ export const releaseBugs = {
     'the next voter repeats a trial whose node has fallen silent',
     given(calm('migration'), { voters: 3, mix: 'checkpoints' }),
     {
-      file: services('machines/trials/trial-requests'),
+      file: serving('machines/trials/trial-requests'),
       find: "error.code === 'GROUP_STALLED' && voters.length > 1",
       replace: 'voters.length > 1',
     },
@@ -415,7 +415,7 @@ export const releaseBugs = {
     'a new node is not told of a fatal trial',
     probe('fatalTrialWithoutDisk'),
     {
-      file: services('machines/trials/trial-records'),
+      file: serving('machines/trials/trial-records'),
       find: 'unfinished.length > 0',
       replace: 'unfinished.length < 0',
     },

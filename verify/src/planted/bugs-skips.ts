@@ -1,14 +1,14 @@
 /** Planted bugs in giving up and skipping handlers (verify/README.md, "Skips"). */
 
 import type { ProbeName } from '../probes.ts';
-import { machine, probe, services, type BySkips, type Detector, type PlantedBug } from './bug.ts';
+import { machine, probe, serving, type BySkips, type Detector, type PlantedBug } from './bug.ts';
 
 const simulated: BySkips = {
   by: 'skips',
   given: { voters: 3, learners: 0, spares: 0, groups: 1, simulatedMs: 1_500, faults: false },
 };
 
-const skips = (name: string): string => services(`skips/${name}`);
+const skips = (name: string): string => serving(`skips/${name}`);
 
 const bug = (
   does: string,
@@ -34,7 +34,7 @@ export const skipBugs = {
   ),
   'groups-wait-for-group-0': bug(
     'created groups do not start while group 0 waits at a handler',
-    [services('serving/machine-services'), 'this.#context.directory.startGroups();', '{}'],
+    [serving('calls/typed-services'), 'this.context.directory.startGroups();', '{}'],
     'skipLoop',
   ),
   'finished-handler-skipped': {
@@ -108,7 +108,7 @@ export const skipBugs = {
   ),
   'removed-node-shows-events': bug(
     'a removed node gives a watcher the event of a handler that the group skips',
-    [services('serving/watchers/feed'), '  machine.checkBound();\n', ''],
+    [serving('calls/watchers/feed'), '  machine.checkBound();\n', ''],
     'skipFinishedByRemoved',
   ),
   'skip-replayed': bug(

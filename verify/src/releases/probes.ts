@@ -8,7 +8,7 @@ import { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import type { TestCluster } from '@gaios/testkit/cluster';
 import { Node, type ReleasesStatus } from 'gaios';
-import { makeReleased } from '@gaios/services/internal';
+import { makeReleased } from '@gaios/serving/internal';
 import { nodeLoader } from 'gaios/internal';
 import type { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import {

@@ -2,10 +2,10 @@
 
 import { clearTimeout, setTimeout } from 'node:timers';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
-import { AwsV4Signer } from 'aws4fetch';
 import type { S3Settings } from '../api/backup-types.ts';
 import { providerOf, type CredentialProvider, type Credentials } from './s3-credentials.ts';
 import { textsOf } from './s3-xml.ts';
+import { libraries, loadLibraries } from './lazy-libraries.ts';
 
 /** After a lost connection, a silence, or an answer that says to try again. */
 const RETRY_AFTER_MS = [200, 1_000, 5_000];
@@ -272,6 +272,7 @@ export class Requests {
     const path = key.split('/').map(encode).join('/');
     const url = `${bucketUrl(this.#name, this.#options)}/${path}${search.length > 0 ? '?' : ''}${search.join('&')}`;
     const credentials = { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
+    const { AwsV4Signer } = libraries.loaded ?? (await loadLibraries());
     const signed = await new AwsV4Signer({
       ...credentials,
       service: 's3',

@@ -4,11 +4,11 @@ import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { checkPath, join, privateFiles } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';
-import { createTarDecoder, createTarPacker } from 'modern-tar';
 import { reasonOf } from '@gaios/engine/internal';
 import { folderWriter } from './folder-writer.ts';
 import type { BackupWriter } from './ports.ts';
 import { fileOf } from '../adapters/sparse-entry.ts';
+import { libraries, loadLibraries } from '../adapters/lazy-libraries.ts';
 
 const ZEROS = new Uint8Array(64 * 1024);
 const BLOCK_BYTES = 512;
@@ -21,6 +21,7 @@ export const writeTar = async <T>(
   send: (bytes: Uint8Array) => Promise<void>,
   write: (writer: BackupWriter) => Promise<T>,
 ): Promise<T> => {
+  const { createTarPacker } = libraries.loaded ?? (await loadLibraries());
   const { readable, controller } = createTarPacker();
   const sent = readable.pipeTo(new WritableStream({ write: send }));
   // The packer passes a failure on to whoever writes next.
@@ -66,6 +67,7 @@ export const readTar = async (input: AsyncIterable<Uint8Array>, folder: string):
   const archive = new Archive(input);
   await privateFiles.makeFolder(folder);
   try {
+    const { createTarDecoder } = libraries.loaded ?? (await loadLibraries());
     const bytes = ReadableStream.from(archive.pieces());
     for await (const { header, body } of bytes.pipeThrough(createTarDecoder({ strict: true }))) {
       const file = fileOf(header, body);

@@ -1,10 +1,10 @@
-/** The machines of the releases in a log or a backup. Only a module with `built` or `load` ever runs their code. */
+/** The machines of the releases in a log or a backup. Only a module with `built` or `load` ever runs their code, through `typed`. */
 
 import type { StateMachine } from '@gaios/sm-base';
 import { OfflineState } from '@gaios/engine/internal';
-import { hasMoved, makeReleased, ReleaseRegistry } from '@gaios/services/internal';
+import { ReleaseRegistry } from '@gaios/services/internal';
 import { isDamage } from './group-log.ts';
-import type { ReplayModule } from './module.ts';
+import type { ReplayModule, ReleasedOptions } from './module.ts';
 import type { LogSource } from './source.ts';
 
 /**
@@ -12,42 +12,16 @@ import type { LogSource } from './source.ts';
  */
 const registries = new WeakMap<LogSource, Promise<ReleaseRegistry>>();
 
-interface Options {
-  readonly directory: string;
-  /** The ids of the machines beside the released ones. */
-  readonly taken: readonly number[];
-  /** Whether a machine keeps its state where the module says, even if it has moved between memory and SQLite. */
-  readonly mayMove: boolean;
-}
-
-/** The machines that the module's release has moved between memory and SQLite. */
-export const movedMachines = ({ kept }: ReleaseRegistry, own: ReplayModule['built']): number[] =>
-  kept.flatMap(({ smIds, bytes, hash }) =>
-    smIds.filter((smId) => own?.classes.has(smId) && hasMoved(smId, own, own.load(bytes, hash))),
-  );
-
-/**
- * Makes the released machines as a node does: those of the module's own release, and those that only an earlier release
- * has.
- */
+/** Makes the released machines as a node does. */
 export const releasedMachines = async (
   source: LogSource,
-  { built: own, load: given }: ReplayModule,
-  { directory, taken, mayMove }: Options,
+  module: ReplayModule,
+  options: ReleasedOptions,
 ): Promise<StateMachine[]> => {
-  const load = own?.load ?? given;
-  if (load === undefined) return [];
+  if (module.typed === undefined || (module.built ?? module.load) === undefined) return [];
   if (!registries.has(source)) registries.set(source, registryOf(source));
-  const registry = await registries.get(source)!;
-  const moved = mayMove ? [] : movedMachines(registry, own);
-  const others = registry.kept.flatMap(({ smIds: ids, bytes, hash }) =>
-    ids
-      .filter((smId) => (own?.classes.has(smId) ? moved.includes(smId) : !taken.includes(smId)))
-      .map((smId) => makeReleased(load(bytes, hash), smId, directory, load)),
-  );
-  if (own === undefined) return others;
-  const smIds = [...own.classes.keys()].filter((smId) => !others.some((each) => each.smId === smId));
-  return [...smIds.map((smId) => makeReleased(own, smId, directory, load)), ...others];
+  const { kept } = await registries.get(source)!;
+  return module.typed.releasedMachines(kept, module, options);
 };
 
 /**

@@ -1,7 +1,7 @@
 /** An excerpt of a state, for people and as tagged JSON. */
 
 import { printable } from '@gaios/sm-base';
-import type { Excerpt, ExcerptContainer } from '@gaios/services/internal';
+import type { Excerpt, ExcerptContainer } from '@gaios/serving/internal';
 import { faithfulJson } from '@gaios/backups/restore/internal';
 import { timeText } from '../table.ts';
 

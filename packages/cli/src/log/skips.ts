@@ -2,7 +2,8 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeSkips, SKIPS_FILE, type SkipRecord } from '@gaios/services/internal';
+import { SKIPS_FILE, type SkipRecord } from '@gaios/services/internal';
+import { decodeSkips } from '@gaios/serving/internal';
 
 /**
  * Reads and merges the skips of all these data folders, since a node that was down may lack some.

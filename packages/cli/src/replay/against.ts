@@ -17,6 +17,7 @@ import {
   type GroupLog,
   type LogSource,
 } from '@gaios/backups/restore/internal';
+import { typedReplay } from '@gaios/plugin/replay/internal';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import type { Probe } from '../log/inspect.ts';
@@ -177,8 +178,10 @@ const findMachine = async (
 ): Promise<number | undefined> => {
   const made = await makeMachines(source, log, module);
   try {
-    const isThere = made.machines.users().some((each) => wanted === undefined || isNamed(each, wanted));
-    return isThere || isRequired ? chooseMachine(made.machines, wanted).smId : undefined;
+    const isThere = made.machines
+      .users()
+      .some((each) => wanted === undefined || isNamed(typedReplay, each, wanted));
+    return isThere || isRequired ? chooseMachine(typedReplay, made.machines, wanted).smId : undefined;
   } finally {
     await made.close();
   }

@@ -10,11 +10,7 @@ import { replicaOf } from '@gaios/machine';
 import { isSnapshotMachine, type QueryContext, type StateMachine } from '@gaios/sm-base';
 import {
   chooseMachine,
-  commandCountOf,
   faithfulJson,
-  isStrictClass,
-  resultOf,
-  usesReleases,
   withReplay,
   type Command,
   type Operation,
@@ -22,6 +18,13 @@ import {
   type Replay,
   type ReplayOptions,
 } from '@gaios/backups/restore/internal';
+import {
+  typedReplay,
+  commandCountOf,
+  isStrictClass,
+  resultOf,
+  usesReleases,
+} from '@gaios/plugin/replay/internal';
 import { stateAsBefore, stateOf, type Probe } from '../log/inspect.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { isMigrated } from './migration.ts';
@@ -108,7 +111,7 @@ const replayBoth = (options: CompareOptions, isDue: IsDue): Promise<Compared> =>
 /** The other version may have renamed the class that `--machine` names. */
 const secondOptions = (options: ReplayOptions, { machines }: Replay): ReplayOptions => ({
   ...options,
-  machine: options.machine && String(chooseMachine(machines, options.machine).smId),
+  machine: options.machine && String(chooseMachine(typedReplay, machines, options.machine).smId),
   warn: () => {},
 });
 
@@ -129,8 +132,8 @@ class Comparison {
     this.#replays = replays;
     const [{ machines }, other] = replays;
     const isOne = options.machine !== undefined || options.probe !== undefined;
-    const chosen = isOne ? [chooseMachine(machines, options.machine)] : machines.users();
-    if (isOne) chooseMachine(other.machines, String(chosen[0]?.smId));
+    const chosen = isOne ? [chooseMachine(typedReplay, machines, options.machine)] : machines.users();
+    if (isOne) chooseMachine(typedReplay, other.machines, String(chosen[0]?.smId));
     // A machine that only one version has is refused at its first command.
     const inBoth = chosen.map(({ smId }) => smId).filter((smId) => other.machines.get(smId) !== undefined);
     // Both would run the code that the log has.

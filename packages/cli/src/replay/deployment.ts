@@ -15,15 +15,13 @@ import {
   classNameOf,
   faithfulJson,
   hasLaterStart,
-  inForce,
-  isStrictClass,
   makeMachines,
   thrownText,
-  usesReleases,
   withReplay,
   type Command,
   type Replay,
 } from '@gaios/backups/restore/internal';
+import { inForce, isStrictClass, usesReleases } from '@gaios/plugin/replay/internal';
 import { stateOf } from '../log/inspect.ts';
 import {
   compareVersions,

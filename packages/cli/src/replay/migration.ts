@@ -2,10 +2,11 @@
 
 import { randomInt } from 'node:crypto';
 import { encodeEntry, isNew, replicaOf, type Definition } from '@gaios/machine';
-import type { MigrationCost } from '@gaios/machine/internal';
+import type { MigrationCost } from '@gaios/handles/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';
-import { inForce, isSqlite, isStrictClass } from '@gaios/backups/restore/internal';
+import { isSqlite } from '@gaios/backups/restore/internal';
+import { inForce, isStrictClass } from '@gaios/plugin/replay/internal';
 
 export const RANDOM = { nextInteger: (): number => randomInt(2 ** 47) };
 

@@ -1,7 +1,8 @@
 /** Does to a replayed machine what the leader of its group does when a release becomes the target. */
 
 import { encodeEntry, replicaOf, type MachineReplica } from '@gaios/machine';
-import type { Release, SwitchTrial } from '@gaios/machine/internal';
+import type { Release } from '@gaios/machine/internal';
+import type { SwitchTrial } from '@gaios/handles/internal';
 import type { Warning } from '@gaios/sm-base/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';

@@ -4,12 +4,8 @@ import { expect, jest, test } from '@jest/globals';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { parseArgument } from '@gaios/services/internal';
 import { faithfulJson } from '@gaios/backups/restore/internal';
-import { excerptOf, type Excerpt } from '../../../services/src/serving/inspection/excerpt.ts';
-import {
-  KEYS_SEARCHED_MAX,
-  parsePath,
-  valueAt,
-} from '../../../services/src/serving/inspection/state-path.ts';
+import { excerptOf, type Excerpt } from '../../../typed/serving/src/calls/inspection/excerpt.ts';
+import { KEYS_SEARCHED_MAX, parsePath, valueAt } from '../../../services/src/util/state-path.ts';
 import { excerptJson, excerptText } from '../../src/inspect/excerpt-text.ts';
 
 const at = (state: unknown, path: string): unknown => valueAt(state, parsePath(path, parseArgument));

@@ -1,4 +1,4 @@
-/** How a view that may have blocked a node is sent again (packages/services/README.md, "Readers"). */
+/** How a view that may have blocked a node is sent again (packages/typed/serving/README.md, "Readers"). */
 
 import { GaiosError, printable } from '@gaios/sm-base';
 

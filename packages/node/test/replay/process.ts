@@ -6,9 +6,9 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import { replicaOf } from '@gaios/machine';
 import { delayCommits } from '@gaios/sm-base/internal';
 import { describeRelease } from '@gaios/releases/internal';
-import { makeReleased } from '@gaios/services/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { nodeLoader } from 'gaios/internal';
+import { makeReleased } from '@gaios/serving/internal';
 
 const viewOf = (machine) =>
   decodeValue(replicaOf(machine).view(0, { name: 'all', argument: encodeValue(undefined), gid: 1 }).value);

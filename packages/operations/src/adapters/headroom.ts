@@ -7,7 +7,7 @@ import { constants, performance, PerformanceObserver, type NodeGCPerformanceDeta
 import { clearTimeout, setTimeout } from 'node:timers';
 import type { CheckpointStore } from '@gaios/checkpoint';
 import type { Reading } from '@gaios/engine/internal';
-import { processHeap } from '@gaios/machine/internal';
+import { processHeap } from '@gaios/schemas/internal';
 import type { Logger, LogStorage } from '@gaios/sm-base';
 import { roomOf } from '@gaios/sm-base/internal';
 import type { MetricName } from '../api/metric-rows.ts';

@@ -1,7 +1,7 @@
 /** `/machine`: failures, dead letters, messages and upgrades of strict machines, for `gaios machine` and the console. */
 
 import { encodeState } from '@gaios/codec';
-import type { DeadLetter, DeadLettersResult, MachineStatus, MessageInDoubt } from '@gaios/machine';
+import type { DeadLetter, DeadLettersResult, MachineStatus, MessageInDoubt } from '@gaios/handles/internal';
 import { RESERVED_SM_ID } from '@gaios/sm-base';
 import { GROUP_MAX } from '@gaios/engine/internal';
 import type { MachineAdmin, ReleaseWait } from '@gaios/services/internal';

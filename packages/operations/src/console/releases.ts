@@ -1,6 +1,6 @@
 /** The releases of a cluster in a table and a few sentences, for the console, `gaios status` and `gaios machine list`. */
 
-import type { MigrationCost } from '@gaios/machine/internal';
+import type { MigrationCost } from '@gaios/handles/internal';
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, ReleasesStatus, ReleaseTarget, ReleaseWait } from '@gaios/services/internal';
 import { distinct, grouped } from '@gaios/backups/util/internal';

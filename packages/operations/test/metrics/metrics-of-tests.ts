@@ -76,7 +76,7 @@ export const metricsOf = {
     'gaios_backup_log_age_seconds',
     'gaios_backup_log_interval_seconds',
   ],
-  // A handler takes no virtual time, so packages/services/test/machines/slow-handlers.test.ts reads this one.
+  // A handler takes no virtual time, so packages/typed/serving/test/machines/slow-handlers.test.ts reads this one.
   handlers: ['gaios_machine_handler_seconds'],
   // It takes a long overload, so packages/node/test/overload.long.test.ts reads this one.
   overload: ['gaios_overload_refusals_total'],

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { clearInterval, setInterval } from 'node:timers';
 import { isMainThread, Worker } from 'node:worker_threads';
 import zlib from 'node:zlib';
-import { labelLateWork, lateWorkLabel } from '@gaios/machine/internal';
 import type { Logger } from '@gaios/sm-base';
+import { typedCode } from '@gaios/sm-base/internal';
 import type { HandlerRun, Hang, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
 import { isDebugged } from './debugger.ts';
 import {
@@ -141,7 +141,7 @@ export class ProcessWatchdog implements Watchdog {
   /** @throws if the note cannot be removed. Nobody may hear of the handler's outcome then. */
   ended(): void {
     if (--this.#depth > 0) return;
-    labelLateWork(undefined);
+    typedCode.labelLateWork(undefined);
     const { words } = this.#shared;
     const run = this.#run;
     for (let state = run | RUNNING; ; this.#hasNote = true) {
@@ -171,7 +171,7 @@ export class ProcessWatchdog implements Watchdog {
     if (this.#thread === undefined && !this.#isClosed) this.#start();
     const { groupIdx, smId, kind, name } = (this.#current = run);
     // A migration cannot be refused.
-    if (kind !== 'migration') labelLateWork(this.#label);
+    if (kind !== 'migration') typedCode.labelLateWork(this.#label);
     const { words, numbers, name: letters } = this.#shared;
     numbers[0] = groupIdx;
     numbers[1] = smId;
@@ -190,7 +190,8 @@ export class ProcessWatchdog implements Watchdog {
 
   /** The thread calls this in the midst of code that blocks the event loop. */
   readonly #whoseLateWork = (): object | undefined => {
-    const late = lateWorkLabel() as { readonly watchdog: Watchdog; readonly run: LateRun } | undefined;
+    const late = typedCode.lateWorkLabel() as
+      { readonly watchdog: Watchdog; readonly run: LateRun } | undefined;
     return late?.watchdog === this ? { kind: 'callback', lateWorkOf: late.run } : undefined;
   };
 

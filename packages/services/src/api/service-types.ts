@@ -1,6 +1,6 @@
 /** What the services add to the ports, the status and the events of the engine. */
 
-import type { MachineStatus } from '@gaios/machine';
+import type { MachineStatus } from '@gaios/handles/internal';
 import type { EngineGroupStatus } from '@gaios/engine/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import type { ClientListener } from './client-types.ts';

@@ -1,6 +1,6 @@
 /** The OpenAPI 3.1 document of the client port (docs/clients.md). Results have no schemas, so they are not described. */
 
-import type { ListedMachine, ListedMember } from './catalog.ts';
+import type { ListedMachine, ListedMember } from './listing.ts';
 import { mapSchemas, type JsonSchema } from './json-schema.ts';
 
 export interface OpenApiOptions {

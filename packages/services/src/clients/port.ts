@@ -40,8 +40,8 @@ export class ClientPort {
     this.#options = options;
     this.#version = version;
     const log = new SparseLog({ clock, telemetry: runtime.telemetry });
-    const { keyedIds, callRules } = runtime.services;
-    const hooks = new Hooks(options, clock, log, keyedIds, callRules.optIn);
+    const { keyedIds, optIn } = runtime.services;
+    const hooks = new Hooks(options, clock, log, keyedIds, optIn);
     this.#parts = {
       clock,
       hooks,

@@ -1,11 +1,9 @@
 /** What a node does for a command with an idempotency key before it is in the log. */
 
-import { answerTo, fingerprintOfCall, type Idempotency } from '@gaios/machine';
-import { whyNoIdempotencyKey, type MachineRequest, type Reply } from '@gaios/handles/internal';
+import { whyNoIdempotencyKey, type MachineRequest, type Idempotency } from '@gaios/handles/internal';
+import { fingerprintOfCall } from '@gaios/schemas/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { andThen, notExecuted, timeLeft } from '@gaios/engine/internal';
-import type { LocalMachine } from './local-machine.ts';
-import type { CallRequest, Guard, RequestOptions } from './requests.ts';
+import type { CallRequest } from './requests.ts';
 
 /**
  * The idempotency key and the fingerprint of a call, or undefined for a call without a key.
@@ -29,45 +27,3 @@ export const isRefusalOfClass = (error: unknown): boolean =>
     error.code === 'WRONG_GROUP' ||
     error.code === 'KEY_FAILED' ||
     ((error.code === 'INVALID_ARGUMENT' || error.code === 'NOT_DEPLOYED') && 'name' in error.facts));
-
-/**
- * Calls `propose`, and answers from the table of keys if the command is refused. A repeat may meet a refusal that its first
- * attempt did not: the disk has filled up since, or a release has renamed the command. Its caller must not conclude that
- * nothing has run.
- */
-export const withFirstAnswer = (
-  machine: LocalMachine,
-  { name, caller }: CallRequest,
-  idempotency: Idempotency,
-  { guard, ...options }: RequestOptions,
-  propose: (guard: Guard | undefined) => Promise<Reply>,
-): Promise<Reply> => {
-  const { clock } = machine.shared;
-  const left = timeLeft(clock, options);
-  // Only a caller that the guard has admitted may learn the answer.
-  let isAuthorized = guard === undefined;
-  const refused = async (refusal: unknown): Promise<Reply> => {
-    if (isRefusalOfClass(refusal)) {
-      if (!isAuthorized) await guard?.(refusal as GaiosError);
-      await machine.read(left());
-    } else if (!isAuthorized || !(refusal instanceof GaiosError) || refusal.outcome !== 'not-executed')
-      throw refusal;
-    // After the other refusals, a barrier would add to the load, or wait for a quorum that is gone.
-    else if (refusal.code === 'NO_SPACE') await machine.read(left()).catch(() => {});
-    const reply = machine.peek((replica, at) => {
-      machine.checkBound();
-      return replica.read(at, (store) => answerTo(store, { name, idempotency, caller }, clock.wallMs()));
-    });
-    if (reply === undefined) throw refusal;
-    return reply;
-  };
-  const notingGuard: Guard = (...checked) => {
-    isAuthorized = false;
-    return andThen(guard?.(...checked), () => void (isAuthorized = true));
-  };
-  try {
-    return propose(guard && notingGuard).catch(refused);
-  } catch (error) {
-    return refused(notExecuted(error));
-  }
-};

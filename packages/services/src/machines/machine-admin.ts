@@ -1,7 +1,13 @@
 /** `node.machineAdmin`: each method makes one request, of this node or of one that runs the group. */
 
-import type { DeadLetter, DeadLettersResult, MessageInDoubt } from '@gaios/machine';
-import type { AttemptOptions, MachineCallOptions, MachineTarget } from '@gaios/handles/internal';
+import type {
+  AttemptOptions,
+  MachineCallOptions,
+  MachineTarget,
+  DeadLetter,
+  DeadLettersResult,
+  MessageInDoubt,
+} from '@gaios/handles/internal';
 import { copyOf } from '@gaios/sm-base/internal';
 import type { SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { NodeService } from './requests.ts';

@@ -5,7 +5,7 @@
 
 import { decodeState, encodeState } from '@gaios/codec';
 import { RELEASES_SM_ID } from '@gaios/engine/internal';
-import type { MigrationCost } from '@gaios/machine/internal';
+import type { MigrationCost } from '@gaios/handles/internal';
 import { GaiosError, NO_BYTES, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import type { ReleaseTarget } from '../api/release-types.ts';
 

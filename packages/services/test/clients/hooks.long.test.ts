@@ -2,10 +2,10 @@
 
 import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
-import { decodeEntry } from '@gaios/machine';
 import { GaiosError, StrictMachine } from '../../../node/src/index.ts';
 import { inMemory, MemoryNumbers } from '@gaios/test-harness/strict';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
+import { decodeEntry } from '../../../typed/machine/src/index.ts';
 
 const Accounts = accountsOn(MemoryNumbers);
 const withCode = (code, more = {}) => Object.assign(new Error('in private'), { code, ...more });

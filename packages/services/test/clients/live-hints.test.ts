@@ -6,7 +6,7 @@ import { MemoryNumbers, SqliteNumbers, strictKinds } from '@gaios/test-harness/s
 import { replicaOf } from '../../../typed/machine/src/index.ts';
 import { unchecked } from '../../../node/src/index.ts';
 import { drizzle } from '../../../typed/sm-sqlite/src/drizzle.ts';
-import { Poll } from '../../src/live/poll.ts';
+import { Poll } from '../../../typed/serving/src/live/poll.ts';
 import { startUsers } from './users.ts';
 
 afterEach(() => void jest.restoreAllMocks());

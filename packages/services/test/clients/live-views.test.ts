@@ -5,7 +5,7 @@ import { range } from '@gaios/test-harness/kinds';
 import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { StrictMachine, reject, unchecked } from '../../../node/src/index.ts';
 import { NOT_UNDERSTOOD } from '../../src/machines/forward-codec.ts';
-import { LiveViews } from '../../src/live/live-views.ts';
+import { LiveViews } from '../../../typed/serving/src/live/live-views.ts';
 import { accountsOn, startUsers, tokenOf } from './users.ts';
 
 afterEach(() => void jest.restoreAllMocks());

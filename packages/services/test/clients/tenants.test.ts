@@ -2,10 +2,10 @@
 
 import { inspect } from 'node:util';
 import { afterEach, expect, test } from '@jest/globals';
-import { decodeEntry } from '@gaios/machine';
 import { GaiosError, StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { connect } from '../../../typed/client/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { decodeEntry } from '../../../typed/machine/src/index.ts';
 
 afterEach(closeAll);
 

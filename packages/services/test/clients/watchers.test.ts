@@ -3,12 +3,12 @@
 import { once } from 'node:events';
 import { afterEach, expect, test } from '@jest/globals';
 import { WebSocket } from 'ws';
-import { StrictMachine } from '@gaios/machine';
 import { decodeNodeFrame, encodeClientFrame } from '@gaios/proto/client';
 import { z } from 'zod';
 import { MemoryNumbers } from '@gaios/test-harness/strict';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { accountsOn, startUsers, tokenOf } from './users.ts';
+import { StrictMachine } from '../../../typed/machine/src/index.ts';
 
 afterEach(closeAll);
 

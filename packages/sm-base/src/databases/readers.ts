@@ -1,4 +1,4 @@
-/** What passes between a node, a machine whose state is a file, and a reader (packages/services/README.md, "Readers"). */
+/** What passes between a node, a machine whose state is a file, and a reader (packages/typed/serving/README.md, "Readers"). */
 
 /** The key of the method by which a machine hands out its `SharedFile`. Registered, as `REPLICA` is. */
 export const SHARED_FILE: unique symbol = Symbol.for('gaios.sharedFile');

@@ -11,6 +11,7 @@ import { inThread, readInThread } from '../database/thread.ts';
 import type { TypedDatabase } from '../sql/rules.ts';
 import { EXAMINATION, OWN_FUNCTIONS } from './examination.ts';
 import { examineOwnTables } from './examine-own.ts';
+import { CHECKPOINT_FILE } from '../database/folder.ts';
 
 /**
  * Matches the errors with which SQLite could not read the file at all. Any other error comes from what is in the file.
@@ -51,6 +52,10 @@ export const isMachineDatabase = (page: Buffer): boolean =>
   (page.readUInt32BE(68) === APPLICATION_ID ||
     page.includes('CREATE TABLE gaios_machine') ||
     (page[27] === 1 && page[99] === 1 && page.every((byte, at) => byte === 0 || at < 100)));
+
+/** Whether the file of a checkpoint with this name and first page is the database of a `SqliteStateMachine`. */
+export const isDatabase = (name: string, page: Buffer): boolean =>
+  name === CHECKPOINT_FILE && isMachineDatabase(page);
 
 /** Builds all indexes anew from their tables. Rejects with `CHECKPOINT_DAMAGED` or `STORAGE_…`. */
 export const rebuildIndexes = async (path: string): Promise<void> => {

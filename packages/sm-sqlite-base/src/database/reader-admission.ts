@@ -1,5 +1,5 @@
 /**
- * Admits readers to one database file (packages/services/README.md, "Readers"). While a reader has a snapshot, SQLite
+ * Admits readers to one database file (packages/typed/serving/README.md, "Readers"). While a reader has a snapshot, SQLite
  * cannot begin the write-ahead log anew. So at `readerWalBytesMax` no reader is admitted, and those that are left after a
  * grace are evicted.
  */

@@ -5,7 +5,7 @@ import { renderToString } from 'react-dom/server';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { start } from '@gaios/test-harness/kinds';
 import { groupOfKey, StateMachine, StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { LiveViews } from '../../../services/src/live/live-views.ts';
+import { LiveViews } from '../../serving/src/live/live-views.ts';
 import { useLive } from '../src/react.ts';
 
 const window = new Window();

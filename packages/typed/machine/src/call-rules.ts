@@ -30,11 +30,6 @@ export interface CallRules {
   readonly checkCall: CallRule;
   /** Checks a command once more, just before it is proposed. */
   readonly checkCommand: CallRule;
-  /**
-   * The calls that a node with `authorize` refuses unless `clients.countersAndExpiry` is set. `smId` decides for a call
-   * that no node has checked against its class.
-   */
-  readonly optIn: { readonly smId: number; readonly names: readonly string[] };
-  /** Whether a member is one of the calls of `optIn`, and not a user's own member with such a name. */
+  /** Whether a member is one of the calls of `TypedCaller.optIn`, and not a user's own member with such a name. */
   readonly needsOptIn: (definition: Definition, name: string) => boolean;
 }

@@ -18,14 +18,7 @@ export { SharedSchemas } from './schemas/shared-schemas.ts';
 export { KEY_BYTES } from './strict/idempotency.ts';
 export { featuresInForce } from './strict/features-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';
-export type {
-  LoadRelease,
-  MigrationCost,
-  Release,
-  ReleasedClass,
-  SwitchTrial,
-  VoidSwitch,
-} from './replica/releases.ts';
+export type { LoadRelease, Release, ReleasedClass, VoidSwitch } from './replica/releases.ts';
 export { highestCost, measureCost } from './strict/migration-cost.ts';
 export type { ClassState, MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
 export { checksOrder } from './strict/user-state.ts';
@@ -40,11 +33,9 @@ export {
   refusedNames,
   skipsOf,
 } from './replica/skips.ts';
-export type { Overflow, Position, Skip, SkipSource } from './replica/skips.ts';
+export type { Overflow, Position, SkipSource } from './replica/skips.ts';
 export { readSnapshot } from './memory/snapshot.ts';
-export { processHeap } from './memory/heap-room.ts';
 export { asOldEntry, watchingQueries } from './strict/unrun-queries.ts';
-export { labelLateWork, lateWorkLabel } from './strict/late-work.ts';
 export { setTestClock, withTestClock } from './determinism/test-clock.ts';
 export { recordedReply } from './replica/sessions.ts';
 export { holdsShortWrite } from './memory/short-writes.ts';

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { encodeState } from '@gaios/codec';
-import { processHeap } from '../src/memory/heap-room.ts';
+import { processHeap } from '../../../schemas/src/heap-room.ts';
 import { MigrationTransaction } from '../src/memory/migration-transaction.ts';
 import { StateWalk } from '../src/memory/state-walk.ts';
 

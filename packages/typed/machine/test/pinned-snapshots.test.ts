@@ -5,7 +5,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { StrictMachine, unchecked } from '../src/index.ts';
 import { changeInPlace } from '../src/internal.ts';
-import { processHeap } from '../src/memory/heap-room.ts';
+import { processHeap } from '../../../schemas/src/heap-room.ts';
 import { isPinned } from '../src/transaction/pin.ts';
 import { byHand } from './classes/by-hand.ts';
 import { handlers, runHandler, sampleState } from './random-handlers.ts';

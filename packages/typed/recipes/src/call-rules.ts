@@ -2,13 +2,8 @@
 
 import type { CallRule, CallRules } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import {
-  COUNTERS_AND_EXPIRY,
-  isCounterOrExpiry,
-  refuseBypass,
-  refuseEarlyExpiry,
-} from './machines/map-guards.ts';
-import { MAP_SM_ID, QUEUE_SM_ID } from './shared/ids.ts';
+import { isCounterOrExpiry, refuseBypass, refuseEarlyExpiry } from './machines/map-guards.ts';
+import { QUEUE_SM_ID } from './shared/ids.ts';
 
 /**
  * Refuses to hand out jobs under `performEffects: false`, since the jobs of a copy belong to production. The node refuses
@@ -27,6 +22,5 @@ export const recipeCallRules: CallRules = {
     refuseJobsOnCopy(machine, definition, name, argument);
     refuseEarlyExpiry(machine, definition, name, argument);
   },
-  optIn: { smId: MAP_SM_ID, names: [...COUNTERS_AND_EXPIRY.keys()] },
   needsOptIn: isCounterOrExpiry,
 };

@@ -5,7 +5,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { followFakeTimers } from '../../../../test/support/fake-timers.ts';
 
 followFakeTimers();
-const { releaseModules } = await import('../../../node/src/release-modules.ts');
+const { releaseModules } = await import('../../plugin/src/release-modules.ts');
 const { API_LEVEL } = await import('../src/api.ts');
 const { describeRelease, packRelease, releaseLoader } = await import('../src/internal.ts');
 const { load, machine, probe, project } = await import('./project.ts');
@@ -112,7 +112,7 @@ test('in a plain process, a stack names the source, and releases that are no lon
   const from = (path: string): string => JSON.stringify(new URL(path, import.meta.url));
   const script = `
     import { buildRelease, describeRelease, packRelease } from ${from('../dist/internal.js')};
-    import { nodeLoader } from ${from('../../../node/dist/release-loader.js')};
+    import { nodeLoader } from ${from('../../plugin/dist/release-loader.js')};
     import { syncBuiltinESMExports } from 'node:module';
     import timers from 'node:timers';
     let afterAWhile;

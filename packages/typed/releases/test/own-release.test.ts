@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { nodeLoader } from '../../../node/src/release-loader.ts';
+import { nodeLoader } from '../../plugin/src/release-loader.ts';
 import { API_LEVEL, describeRelease, ownRelease, packRelease, warningsOf } from '../src/internal.ts';
 import { unpackRelease } from '../src/pack.ts';
 import { build, load, machine, probe, project, type Files } from './project.ts';

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll } from '@jest/globals';
 import type { Release } from '@gaios/machine/internal';
-import { releaseModules } from '../../../node/src/release-modules.ts';
+import { releaseModules } from '../../plugin/src/release-modules.ts';
 import { buildRelease, describeRelease, releaseLoader } from '../src/internal.ts';
 
 export type Files = Readonly<Record<string, string>>;

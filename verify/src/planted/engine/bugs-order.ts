@@ -2,7 +2,7 @@
 
 import { FIRST_LEDGER, ON_BYTES, SECOND_LEDGER } from '../../order/machines.ts';
 import type { OrderPlan } from '../../order/workload.ts';
-import { bug, engine, handles, probe, services, type ByOrder } from '../bug.ts';
+import { bug, engine, handles, probe, services, serving, type ByOrder } from '../bug.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
 const LEAVING = { timeoutMs: 60_000, leavesAfterMs: 100 };
@@ -73,14 +73,14 @@ export const orderBugs = {
     'order',
     "a command that may have to be dropped shares another caller's entry",
     probe('cancellationBeforeSending'),
-    { file: services('machines/commands/open-batches'), find: 'this.#cancellable++;', replace: 'return;' },
+    { file: serving('machines/commands/open-batches'), find: 'this.#cancellable++;', replace: 'return;' },
   ),
   'remote-caller-shares-paced-entry': bug(
     'order',
     "a client's command shares an entry with one of the leader's own program, which may have to wait",
     probe('commandsBesideImport'),
     {
-      file: services('machines/commands/open-batches'),
+      file: serving('machines/commands/open-batches'),
       find: '(a.isRemote === true) !== (b.isRemote === true)',
       replace: 'false',
     },
@@ -106,7 +106,7 @@ export const orderBugs = {
     'a cancelled command stays in the queue if it may share an entry',
     order({ patterns: [LEAVING], smIds: [FIRST_LEDGER] }),
     {
-      file: services('machines/commands/batches'),
+      file: serving('machines/commands/batches'),
       find: 'signals && AbortSignal.any(signals)',
       replace: 'undefined',
     },
@@ -136,7 +136,7 @@ export const orderBugs = {
     "a command overtakes its caller's commands in the open batch of another machine",
     order({ ...twoLedgers, rivals: 0 }),
     {
-      file: services('serving/calls'),
+      file: serving('calls/calls'),
       find: 'machine.batches.flushOthers(lane);\n  const { session,',
       replace: 'const { session,',
     },

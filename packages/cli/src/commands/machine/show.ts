@@ -1,7 +1,7 @@
 /** `gaios machine show`: a part of a state in memory (docs/typed/data.md). */
 
 import { INSPECT_LIMITS } from '@gaios/operations/internal';
-import type { Excerpt } from '@gaios/services/internal';
+import type { Excerpt } from '@gaios/serving/internal';
 import { finishAdmin } from '../../admin/options.ts';
 import type { Register } from '../../command.ts';
 import { askGroups, jsonOf, tellErrors, withInspectOptions, type InspectFlags } from '../../inspect/ask.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Definition } from '@gaios/machine';
-import { hasManualUpgrade } from '@gaios/services/internal';
+import { hasManualUpgrade } from '@gaios/serving/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { MachineStatus } from 'gaios';
 import { violated } from '../checkers/violation.ts';

@@ -4,7 +4,8 @@
  */
 
 import { decodeEntry, replicaOf, type MachineReplica } from '@gaios/machine';
-import { recordedSkips, type Skip } from '@gaios/machine/internal';
+import { recordedSkips } from '@gaios/machine/internal';
+import type { Skip } from '@gaios/handles/internal';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
 import { NO_RESULT, type ExecutedOperation, type LoadedState } from '../checkers/operations.ts';
 import { violated } from '../checkers/violation.ts';

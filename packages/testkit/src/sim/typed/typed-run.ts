@@ -1,7 +1,7 @@
 /** The part of a run that concerns users' machines: their objects, their clients, their deployment, and their last checks. */
 
 import { commandsOf, decodeEntry, replicaOf, type MachineReplica } from '@gaios/machine';
-import type { Skip } from '@gaios/machine/internal';
+import type { Skip } from '@gaios/handles/internal';
 import type { Node } from 'gaios';
 import type { ClientCounts } from '../cluster/clients.ts';
 import type { Phase } from '../cluster/phase.ts';

@@ -6,13 +6,13 @@
 
 import { ENTRIES_MAX, kindOf } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
+import { processHeap } from '@gaios/schemas/internal';
 import { checkPrimitive, Copier } from '../transaction/copier.ts';
 import { isObject } from '../transaction/draft.ts';
 import { isLeaf } from '../transaction/leaf-draft.ts';
 import type { Properties } from '../transaction/object-draft.ts';
 import { endPins } from '../transaction/pin.ts';
 import { StateTransaction, TooManyDrafts } from '../transaction/state-transaction.ts';
-import { processHeap } from './heap-room.ts';
 import type { WithState } from './state-field.ts';
 import { hasNamedProperties } from './traits.ts';
 import { hasKeys, UndoLog } from './undo-log.ts';

@@ -4,8 +4,8 @@
  */
 
 import { GaiosError, inSlices, type Slices } from '@gaios/sm-base';
+import { processHeap } from '@gaios/schemas/internal';
 import { Pin } from '../transaction/pin.ts';
-import { processHeap } from './heap-room.ts';
 import { unguarded, type WithState } from './state-field.ts';
 
 /** The group waits once the copies of a pin take this share of the heap. */

@@ -1,8 +1,15 @@
 /** The kinds of entries, and their fields in each format. The order of the rows is stored: add a new kind at the end. */
 
 import { isChannelEntry, isDelivery, isPause } from './messages.ts';
-import type { ChannelEntry, DeliveryEntry, PauseEntry } from './messages.ts';
-import { isSequence, isSessionId, SESSION_WINDOW, WIDE_WINDOW } from '@gaios/handles/internal';
+import type { ChannelEntry, PauseEntry } from './messages.ts';
+import {
+  isSequence,
+  isSessionId,
+  SESSION_WINDOW,
+  WIDE_WINDOW,
+  type Idempotency,
+  type DeliveryEntry,
+} from '@gaios/handles/internal';
 
 export interface CommandEntry {
   readonly kind: 'command';
@@ -18,9 +25,6 @@ export interface CommandEntry {
   /** Only for a strict machine. */
   readonly idempotency?: Idempotency | undefined;
 }
-
-/** The fingerprint stands for the name of the command and for its argument as the caller gave it, before the schema. */
-export type Idempotency = readonly [key: string, fingerprint: string];
 
 /** Only in format 2. */
 interface Owned {

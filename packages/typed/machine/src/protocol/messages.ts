@@ -1,38 +1,12 @@
 /** The entries by which a message gets from one machine to another (docs/internals/machines.md, "Messages"). */
 
 import { fieldsOf, isCount, type Fields } from '@gaios/sm-base/internal';
-import type { MachineTarget } from '@gaios/handles/internal';
+import type { MachineTarget, Message, LastReceived, Receipt } from '@gaios/handles/internal';
 
 /** The most bytes of a message's payload, and of the result of an internal command. They decide what handlers do. */
 export const MESSAGE_BYTES_MAX = 256 * 1024;
 /** The most messages in one delivery. So no more than the first of a channel can have been executed without its knowing. */
 export const DELIVERY_COUNT_MAX = 256;
-
-/** The receiver must have reached `version`: that of the sender if both are the same machine, and else 0. */
-export type Message = readonly [id: string, name: string, payload: Uint8Array, version: number];
-
-/** In the receiver's log: the first messages of a channel whose outcomes the sender does not have yet. */
-export interface DeliveryEntry {
-  readonly kind: 'delivery';
-  /** A group index that is used again has another `life`. */
-  readonly from: MachineTarget & { readonly life: number };
-  /** The id of the last message whose outcome the sender has; '' if there is none. */
-  readonly previous: string;
-  /** The number of the first message in its channel. It is only shown to operators. */
-  readonly number: number;
-  readonly messages: readonly Message[];
-}
-
-/** The last message that a receiver has executed. */
-export interface LastReceived {
-  readonly id: string;
-  readonly number: number;
-}
-
-/** The encoded outcomes of the first messages, of which there may be none; or else the delivery does not fit. */
-export type Receipt =
-  | { readonly outcomes: readonly Uint8Array[]; readonly isPaused?: true }
-  | { readonly mismatch: LastReceived };
 
 /** Only a purge sends no messages. It must be able to tell that nothing was confirmed. */
 export const pausedReceipt = (messages: readonly Message[]): Receipt =>

@@ -1,8 +1,7 @@
 /** Where a message goes. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { groupOfKey, GROUPS_MAX, type MachineTarget } from '@gaios/handles/internal';
-import { smIdOf } from './members.ts';
+import { groupOfKey, GROUPS_MAX, type MachineTarget, smIdOf } from '@gaios/handles/internal';
 
 /** `member` is for messages. @throws GaiosError INVALID_ARGUMENT */
 export const targetOf = (member: string, receiver: unknown, address: unknown = {}): MachineTarget => {

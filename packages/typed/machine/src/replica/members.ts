@@ -1,8 +1,8 @@
 /** Defines the members of a machine, and finds their names. */
 
-import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
+import { printable } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
-import { invalid } from '@gaios/handles/internal';
+import { invalid, smIdOf } from '@gaios/handles/internal';
 import type { DefineFeed } from '../protocol/feeds.ts';
 import type {
   CommandContext,
@@ -197,18 +197,6 @@ export const checkHandler = (kind: string, handler: unknown): Handler => {
       `the handler of each ${kind} must be a synchronous function; for work that waits, use an effect`,
     );
   return handler as Handler;
-};
-
-/** @throws GaiosError INVALID_ARGUMENT */
-export const smIdOf = (machineClass: unknown): number => {
-  const { smId, name } = (machineClass ?? {}) as { smId?: unknown; name?: unknown };
-  if (typeof machineClass !== 'function')
-    throw invalid("pass the machine's class, not an instance, a number or a name");
-  if (Number.isInteger(smId) && (smId as number) >= 1 && (smId as number) < RESERVED_SM_ID)
-    return smId as number;
-  throw invalid(
-    `the class ${printable(String(name))} needs \`static smId\`, an integer from 1 to ${RESERVED_SM_ID - 1}`,
-  );
 };
 
 /** @throws GaiosError INVALID_ARGUMENT */

@@ -21,30 +21,6 @@ export interface Release {
 /** Must not run bytes that do not match the hash. If it throws, the replica stalls. */
 export type LoadRelease = (bytes: Uint8Array, hash: string) => Release;
 
-/** What a switch would do to a machine in one group. */
-export interface SwitchTrial {
-  /** The version in force; 0 if no strict class is. */
-  readonly version: number;
-  /** How many migrations the group has run. */
-  readonly migrations: number;
-  /** Why the switch would be void. */
-  readonly error?: string;
-  /** Why it would be void unless an operator has confirmed it. */
-  readonly needsConfirmation?: string;
-  /** If the only such reason is that steps of the schema have run here with another text: the first, counted from 1. */
-  readonly changedStep?: number;
-  /** With `skipsMigrations`: there are migrations to run on existing data. */
-  readonly needsTrial?: true;
-  /** With `error`: a process has ended during the trial. The numbers above are unknown. */
-  readonly isInterrupted?: true;
-  readonly cost?: MigrationCost;
-}
-
-export interface MigrationCost {
-  readonly durationMs: number;
-  readonly memoryBytes: number;
-}
-
 export interface TrialOptions {
   readonly nowMs: number;
   /** Leaves out the work that grows with the data. */

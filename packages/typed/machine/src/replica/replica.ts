@@ -12,9 +12,17 @@ import { WriteHash } from '../hashes/writes.ts';
 import { onlyReplays } from './replay/advice.ts';
 import { LegacyDefinition } from './replay/definition.ts';
 import { STRICT } from '../protocol/classes.ts';
-import { formatCursor, resultReply, type MemberDescription, type Reply } from '@gaios/handles/internal';
+import {
+  formatCursor,
+  resultReply,
+  type MemberDescription,
+  type Reply,
+  type SwitchTrial,
+  type MachineStatus,
+} from '@gaios/handles/internal';
+import { typedCode } from '@gaios/sm-base/internal';
 import type { Entry, SwitchEntry } from '../protocol/entry-kinds.ts';
-import { decodeEntry, nonceOf, seedOf, shortNonceOf } from '../protocol/entry.ts';
+import { decodeEntry, describeEntry, nonceOf, seedOf, shortNonceOf } from '../protocol/entry.ts';
 import type { CommandContext, MachineEffect, MachineTimer } from '../protocol/members.ts';
 import { Definition, type DefinitionParts, type ReleaseRules } from './definition.ts';
 import { eventsAfter, EventTimes } from './feed.ts';
@@ -27,7 +35,6 @@ import {
   releaseRows,
   type LoadRelease,
   type Release,
-  type SwitchTrial,
   type TrialOptions,
   type VoidSwitch,
 } from './releases.ts';
@@ -35,7 +42,7 @@ import { DONE, statusReply } from './replies.ts';
 import { NO_OBSERVER, type Adapted, type Observer, type Operation } from './rules.ts';
 import { closeSession, openSession } from './sessions.ts';
 import { SkipState } from './skips.ts';
-import { countsOf, type MachineStatus } from './status.ts';
+import { countsOf } from './status.ts';
 import { strictOf, type Header, type Store, type StoredEffect } from './store.ts';
 import { isNew, versionRecords, Versions, type VersionRecord } from './versions.ts';
 
@@ -79,6 +86,9 @@ export const REPLICA: unique symbol = Symbol.for('gaios.replica');
  */
 export const replicaOf = (machine: unknown): MachineReplica | undefined =>
   (machine as { [REPLICA]?: () => MachineReplica } | null | undefined)?.[REPLICA]?.().collected();
+
+// A node that starts from here on loads the plug-in of typed machines.
+typedCode.isLoaded = true;
 
 export class MachineReplica {
   readonly smId: number;
@@ -202,6 +212,11 @@ export class MachineReplica {
 
   get purgeOfFiles(): PurgeOfFiles | undefined {
     return this.#parts.purge;
+  }
+
+  /** Decodes an entry for the console, which does not import this package. */
+  describeEntry(value: Uint8Array): Readonly<Record<string, unknown>> {
+    return describeEntry(value);
   }
 
   /** Called when the node has closed. */

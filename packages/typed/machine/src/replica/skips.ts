@@ -5,22 +5,13 @@
 
 import type { GaiosError } from '@gaios/sm-base';
 import { nonceOf } from '../protocol/entry.ts';
-import type { Reply } from '@gaios/handles/internal';
+import type { Reply, Skip } from '@gaios/handles/internal';
 import { strictOf, type Header, type Store, type Table } from './store.ts';
 
 /** The place of an entry in the log of its group. */
 export interface Position {
   readonly instanceId: number;
   readonly batchIndex: number;
-}
-
-export interface Skip {
-  /** That of the entry. */
-  readonly nonce: string;
-  /** The number of the handler within the entry. */
-  readonly handler: number;
-  /** Further calls of the same member fail, too: from this number on within the entry, and in all later entries. */
-  readonly refusesFrom?: number | undefined;
 }
 
 /** A handler that has run out of stack or memory. */

@@ -4,7 +4,7 @@ import { decodeState } from '@gaios/codec';
 import { decodeLoggedState } from '@gaios/codec/internal';
 import type { DeadLettersEntry, EffectRef } from '../protocol/entry-kinds.ts';
 import type { StrictContext } from '../protocol/members.ts';
-import { codeOf } from '@gaios/handles/internal';
+import { codeOf, type DeadLettersResult } from '@gaios/handles/internal';
 import type { Definition } from '../replica/definition.ts';
 import { TIMERS_PER_OPERATION } from '../replica/limits.ts';
 import { addEffect, isBacklogFull, removeEffect } from '../replica/outbox.ts';
@@ -16,14 +16,6 @@ import { addDeadLetter, findDeadLetter, removeDeadLetter, type Work } from './de
 import { cancelDuration, firstDuration } from './durations.ts';
 import { report, type Transactions, type Verdict } from './transactions.ts';
 import { firstWaiting, startWaiting, stopWaiting, type DueTimer } from './waiting-timers.ts';
-
-/** What an operator's entry has done to the dead letters that it names. */
-export interface DeadLettersResult {
-  /** Retried with success, or dropped. */
-  readonly removed: readonly number[];
-  /** Retried, and still dead letters. */
-  readonly failed: readonly number[];
-}
 
 type Continuation = Extract<Work, { readonly outcome: Uint8Array }>;
 

@@ -4,8 +4,8 @@
  */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import { DELIVERY_COUNT_MAX, type ChannelEntry, type LastReceived } from '../protocol/messages.ts';
-import type { MachineTarget } from '@gaios/handles/internal';
+import { DELIVERY_COUNT_MAX, type ChannelEntry } from '../protocol/messages.ts';
+import type { MachineTarget, MessageInDoubt, LastReceived } from '@gaios/handles/internal';
 import { strictOf, type Header, type Store, type Table } from '../replica/store.ts';
 
 export interface StoredMessage {
@@ -62,13 +62,6 @@ const messageAt = (store: Store, to: MachineTarget, number: number): StoredMessa
 export function* waitingIn(store: Store, channel: Channel): Generator<StoredMessage> {
   for (let number = channel.concluded + 1; number <= channel.sent; number++)
     yield messageAt(store, channel, number) as StoredMessage;
-}
-
-export interface MessageInDoubt {
-  readonly id: string;
-  /** The name of the sender's member. */
-  readonly name: string;
-  readonly payload: unknown;
 }
 
 /** The first ones, decoded. There are none unless the channel has stopped. */

@@ -4,6 +4,7 @@
  */
 
 import { decodeState } from '@gaios/codec';
+import type { DeadLetter } from '@gaios/handles/internal';
 import { strictOf, type Header, type Store, type Table } from '../replica/store.ts';
 
 /** What was to be done. */
@@ -16,21 +17,6 @@ export type Work = { readonly name: string; readonly payload: Uint8Array } & (
 );
 
 export type StoredDeadLetter = Work & { readonly id: number; readonly failedMs: number };
-
-export interface DeadLetter {
-  /** Unique within the machine and its group. */
-  readonly id: number;
-  readonly kind: Work['kind'];
-  /** The name of the member. */
-  readonly name: string;
-  /** The key of the timer, or the id of the effect or message. */
-  readonly key: string;
-  readonly payload: unknown;
-  /** The outcome that the continuation should have received. */
-  readonly outcome?: unknown;
-  /** The agreed time at which it became a dead letter. */
-  readonly failedMs: number;
-}
 
 const letters = (store: Store): Table<StoredDeadLetter> => store.table('dead letters');
 

@@ -1,11 +1,8 @@
 /** Keeps the first answer to each idempotency key of a subject, so that a repeat runs nothing (docs/clients.md). */
 
-import { createHash } from 'node:crypto';
-import { decodeValue, encodeValue, decodeArgument } from '@gaios/codec';
-import { encodeParsed } from '@gaios/codec/internal';
+import { decodeValue, encodeValue } from '@gaios/codec';
 import type { ErrorCode } from '@gaios/sm-base';
-import type { Caller, Reply } from '@gaios/handles/internal';
-import type { Idempotency } from '../protocol/entry-kinds.ts';
+import type { Caller, Reply, Idempotency } from '@gaios/handles/internal';
 import { ANSWERS } from '../replica/purge.ts';
 import { limitOf, quotaOf } from '../replica/limits.ts';
 import { hashedName, tombstoneOf } from '../replica/replies.ts';
@@ -107,33 +104,6 @@ export const eraseAnswers = (store: Store, { nowMs, limits }: Header, beforeMs: 
 
 const find = (store: Store, { isPurged }: Header, id: string): Answer | undefined =>
   answers(store).get(id) ?? (isPurged && tombstones(store).get(hashedName(id)));
-
-/**
- * It is stored, so it never changes. The order of an object's properties does not count, since a caller that encodes its
- * JSON again may not keep it.
- * @throws GaiosError NOT_DECODABLE, INVALID_ARGUMENT
- */
-export const fingerprintOfCall = (name: string, input: Uint8Array): string =>
-  createHash('sha256')
-    .update(encodeValue(name))
-    .update(encodeParsed(sorted(decodeArgument(input)), { exact: true, bytesMax: Infinity }))
-    .digest('base64')
-    .slice(0, 22);
-
-const sorted = (value: unknown): unknown => {
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(sorted);
-  if (value instanceof Map) return new Map(Array.from(value, ([key, each]) => [key, sorted(each)]));
-  if (Object.prototype.toString.call(value) !== '[object Object]') return value;
-  const fields = value as Record<string, unknown>;
-  const keys = Object.keys(fields).toSorted();
-  // Assigning is faster, but it would call the setter of `__proto__`, or fail if the prototype is frozen.
-  if (keys.some((key) => key in Object.prototype))
-    return Object.fromEntries(keys.map((key) => [key, sorted(fields[key])]));
-  const copy: Record<string, unknown> = {};
-  for (const key of keys) copy[key] = sorted(fields[key]);
-  return copy;
-};
 
 const subjectOf = ({ caller }: KeyedCommand): string =>
   caller === undefined ? '' : (decodeValue(caller) as Caller).subject;

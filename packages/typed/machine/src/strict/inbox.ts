@@ -3,14 +3,8 @@
  * to have, and the outcomes of all later ones. Ids, and not numbers, since a repair or restore uses numbers again.
  */
 
-import {
-  MESSAGE_BYTES_MAX,
-  pausedReceipt,
-  type DeliveryEntry,
-  type Message,
-  type PauseEntry,
-  type Receipt,
-} from '../protocol/messages.ts';
+import type { DeliveryEntry, Message, Receipt } from '@gaios/handles/internal';
+import { MESSAGE_BYTES_MAX, pausedReceipt, type PauseEntry } from '../protocol/messages.ts';
 import type { Operation } from '../replica/rules.ts';
 import { strictOf, type Header, type Store, type Table } from '../replica/store.ts';
 

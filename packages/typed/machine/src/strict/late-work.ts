@@ -12,6 +12,7 @@
 import { types } from 'node:util';
 // Not `{ promiseHooks }`: Deno lacks that export, and could not load Gaios far enough to be told so.
 import v8 from 'node:v8';
+import { typedCode } from '@gaios/sm-base/internal';
 import { runtimeFailure } from '../determinism/runtime-failure.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import type { Failure } from '../replica/rules.ts';
@@ -56,6 +57,9 @@ export const labelLateWork = (label: typeof labelOf): void => void (labelOf = la
 
 /** The label of the late work that is running, if any. */
 export const lateWorkLabel = (): unknown => (isLateWork() ? frame?.work.label : undefined);
+
+// The watchdog is below this package, and calls the two functions through this object.
+Object.assign(typedCode, { labelLateWork, lateWorkLabel });
 
 /** Whether the code that runs is the late work of a handler. */
 export const isLateWork = (): boolean => frame?.isLate === true;

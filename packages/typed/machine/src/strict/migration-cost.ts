@@ -1,7 +1,7 @@
 /** Measures a migration for the operator. No outcome depends on it. */
 
 import { performance } from 'node:perf_hooks';
-import type { MigrationCost } from '../replica/releases.ts';
+import type { MigrationCost } from '@gaios/handles/internal';
 
 /** Returns a function that gives the cost since this call. The memory is an estimate, since garbage comes and goes. */
 export const measureCost = (): (() => MigrationCost) => {

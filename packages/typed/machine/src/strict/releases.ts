@@ -1,9 +1,9 @@
 /** Makes the objects of released classes, and brings the two sides of a switch together. */
 
 import type { SwitchEntry } from '../protocol/entry-kinds.ts';
-import { invalid } from '@gaios/handles/internal';
+import { invalid, type SwitchTrial } from '@gaios/handles/internal';
 import type { Definition, ReleaseRules } from '../replica/definition.ts';
-import type { Release, ReleasedClass, SwitchTrial, TrialOptions } from '../replica/releases.ts';
+import type { Release, ReleasedClass, TrialOptions } from '../replica/releases.ts';
 import { REPLICA, type MachineReplica } from '../replica/replica.ts';
 import type { Operation } from '../replica/rules.ts';
 import type { Store } from '../replica/store.ts';

@@ -11,8 +11,16 @@ import type {
 } from '../protocol/entry-kinds.ts';
 import { decoded, nonceOf } from '../protocol/entry.ts';
 import type { MessageOutcome, StrictContext, ViewContext } from '../protocol/members.ts';
-import type { ChannelEntry, DeliveryEntry, Message, Receipt } from '../protocol/messages.ts';
-import { isRejection, resultReply, viewReply, type Reply } from '@gaios/handles/internal';
+import type { ChannelEntry } from '../protocol/messages.ts';
+import {
+  isRejection,
+  resultReply,
+  viewReply,
+  type Reply,
+  type DeliveryEntry,
+  type Message,
+  type Receipt,
+} from '@gaios/handles/internal';
 import { REVISION, revisionOf } from '../protocol/revisions.ts';
 import type { Definition, ReleaseRules } from '../replica/definition.ts';
 import { reasonOf, replyOfAll, synchronous } from '../replica/handlers.ts';

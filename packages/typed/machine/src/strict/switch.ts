@@ -5,6 +5,7 @@
 
 import { types } from 'node:util';
 import { GaiosError, printable } from '@gaios/sm-base';
+import type { SwitchTrial } from '@gaios/handles/internal';
 import { throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
 import type { SwitchEntry } from '../protocol/entry-kinds.ts';
 import { revisionAtLevel } from '../protocol/features.ts';
@@ -14,7 +15,7 @@ import { reasonOf } from '../replica/handlers.ts';
 import { changedKeys } from '../replica/key-changes.ts';
 import { versionOf } from '../replica/members.ts';
 import { removeEffect } from '../replica/outbox.ts';
-import { releaseRows, sharedCode, type SwitchTrial, type TrialOptions } from '../replica/releases.ts';
+import { releaseRows, sharedCode, type TrialOptions } from '../replica/releases.ts';
 import { NO_OBSERVER, type Observer, type Operation } from '../replica/rules.ts';
 import {
   EMPTY_STRICT_HEADER,

@@ -2,9 +2,9 @@
 
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { isRejection, reject, unchecked } from '../../../../node/src/index.ts';
-import { CommandBatches } from '../../../../services/src/machines/commands/batches.ts';
-import { Linger } from '../../../../services/src/machines/commands/linger.ts';
-import { LocalMachine } from '../../../../services/src/machines/local-machine.ts';
+import { CommandBatches } from '../../../serving/src/machines/commands/batches.ts';
+import { Linger } from '../../../serving/src/machines/commands/linger.ts';
+import { LocalMachine } from '../../../serving/src/machines/local-machine.ts';
 import { commandsOf, decodeEntry, describeEntry } from '../../src/index.ts';
 import { writeOldRules } from '@gaios/test-harness/old-data';
 import { range, start } from '@gaios/test-harness/kinds';

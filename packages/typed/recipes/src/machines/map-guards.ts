@@ -8,14 +8,7 @@ import type { Definition } from '@gaios/machine';
 import { isOwnMember, type CallRule } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { MAP_SM_ID } from '../shared/ids.ts';
-
-/** The members whose work each of these calls does. With a date that has passed, a call also does that of `delete`. */
-export const COUNTERS_AND_EXPIRY: ReadonlyMap<string, readonly string[]> = new Map([
-  ['getKeyExpiry', ['get']],
-  ['setWithExpiry', ['set']],
-  ['setKeyExpiry', ['set']],
-  ['incrementCount', ['set', 'get']],
-]);
+import { COUNTERS_AND_EXPIRY } from '../shared/opt-in.ts';
 
 /** Whether a member is one of these calls of the map. A user's class may have its own member of such a name. */
 export const isCounterOrExpiry = (definition: Definition, name: string): boolean =>

@@ -1,0 +1,15 @@
+/**
+ * The only file through which `gaios/engine` reaches packages/typed. A build without that folder replaces this file
+ * (test/architecture/engine-alone.long.test.ts).
+ */
+
+import { MachineHandles } from '@gaios/machine/caller/internal';
+import type { Plugin } from '@gaios/operations/internal';
+import { optIn } from '@gaios/recipes/opt-in/internal';
+import type { TypedCaller } from '@gaios/services/internal';
+
+/** Every node has this, because `node.machine` is synchronous, and may call a machine that runs only on other nodes. */
+export const typedCaller: TypedCaller = { Handles: MachineHandles, optIn };
+
+export const importPlugin = async (): Promise<Plugin | undefined> =>
+  (await import('@gaios/plugin/internal')).plugin;

@@ -1,0 +1,27 @@
+/** What the code below typed machines may know of them. It loads none of their code. */
+
+/** `@gaios/machine` sets these fields when it is loaded. No typed machine can exist in a process before that. */
+export const typedCode = {
+  isLoaded: false,
+  /** Sets the function that labels the work which a handler leaves behind, such as the callback of a `setTimeout`. */
+  labelLateWork: (_label: (() => unknown) | undefined): void => {},
+  /** Returns the label of such work, if some is running. */
+  lateWorkLabel: (): unknown => undefined,
+};
+
+/** The key of the method by which a typed machine hands out its replica. Registered, for machines of another copy of Gaios. */
+const REPLICA: unique symbol = Symbol.for('gaios.replica');
+
+/** The part of a typed machine's replica that the console and replays use. */
+export interface TypedReplica {
+  /** The name of the machine's class. */
+  readonly name: string;
+  /** Decodes an entry of the log for people. The replicas of Gaios 0.12.0 lack this method. */
+  describeEntry?(value: Uint8Array): Readonly<Record<string, unknown>>;
+  /** Closes the machine's files. */
+  release(): void;
+}
+
+/** Returns the replica of a typed machine, or undefined for a plain `StateMachine`. Throws if the class is invalid. */
+export const typedReplicaOf = (machine: object | undefined): TypedReplica | undefined =>
+  (machine as { [REPLICA]?: () => { collected(): TypedReplica } } | undefined)?.[REPLICA]?.().collected();
