@@ -70,8 +70,8 @@ export const quorumBugs = {
       },
       {
         file: core('proposer/proposer'),
-        find: "reports nothing for what was chosen long ago (rule 3).\n    if (message.chosenUpTo > learner.chosenUpTo) return 'behind';",
-        replace: 'reports nothing for what was chosen long ago (rule 3).',
+        find: "(rule 3).\n    if (message.chosenUpTo > learner.chosenUpTo) return 'behind';",
+        replace: '(rule 3).',
       },
     ],
     detectors: [{ by: 'transcript', name: 'truncated-acceptor' }],
