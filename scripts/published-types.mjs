@@ -60,9 +60,9 @@ const check = async (folder) => {
   try {
     const installed = new Map([...closure(folder), ...closure(find('@types/node', root))]);
     for (const [dependency, from] of installed) link(from, join(scratch, 'node_modules', dependency));
-    // The types of Drizzle itself need `skipLibCheck`.
+    // The types of Drizzle itself need `skipLibCheck`. No declaration that users get imports the entry for the connection.
     const entries = Object.keys(publishedExports(manifest))
-      .filter((entry) => entry !== './drizzle')
+      .filter((entry) => entry !== './drizzle' && entry !== './connection/internal')
       .map((entry) => join(name, entry).replaceAll('\\', '/'));
     const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`);
     writeFileSync(join(scratch, 'package.json'), '{ "type": "module" }\n');

@@ -86,7 +86,8 @@ test('store serves its client from a thread', async () => {
   const args = [join(copy, 'store-data'), `127.0.0.1:${port}`, clientAddress, TOKEN];
   await new ServerProcess([process.execPath, program, ...args]).prints('ready');
   const env = { GAIOS_CLIENTS: clientAddress, GAIOS_TOKEN: TOKEN };
-  const call = (...words: string[]): unknown => JSON.parse(run(['examples/store/dist/client.js', ...words], { env }));
+  const call = (...words: string[]): unknown =>
+    JSON.parse(run(['examples/store/dist/client.js', ...words], { env }));
   expect(call('put', 'color', 'red')).toEqual({ status: 'ok', version: 1 });
   expect(call('get', 'color')).toEqual({ version: 1, value: 'red' });
 });

@@ -33,12 +33,18 @@ const runProgram = async (body: string): Promise<{ result: unknown; files: strin
     session.disconnect();
     console.log(JSON.stringify({ result, urls }));`;
   const args = ['--input-type=module', '--eval', program];
-  const { result, urls } = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 60_000 }));
+  const { result, urls } = JSON.parse(
+    execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 60_000 }),
+  );
   return { result, files: urls.filter((url) => url.startsWith('file:')).map((url) => fileURLToPath(url)) };
 };
 
 const librariesIn = (files: readonly string[]): string[] => [
-  ...new Set(files.flatMap((file) => /\/node_modules\/(aws4fetch|croner|esbuild|modern-tar|yaml)\//.exec(file)?.[1] ?? [])),
+  ...new Set(
+    files.flatMap(
+      (file) => /\/node_modules\/(aws4fetch|croner|esbuild|modern-tar|yaml)\//.exec(file)?.[1] ?? [],
+    ),
+  ),
 ];
 
 test('a node with only StateMachines loads of packages/typed just the handles, and no optional library', async () => {
@@ -52,7 +58,9 @@ test('a node with only StateMachines loads of packages/typed just the handles, a
   // CI bundles the build, so the classes say more than the names of the files.
   const code = typed.map((file) => readFileSync(file, 'utf8')).join('\n');
   expect(code).toMatch(/class MachineHandles\b/);
-  expect(code).not.toMatch(/class (MachineReplica|StrictMachine|Definition|\w+Machine|Locks|Queue|ReplicatedMap)\b/);
+  expect(code).not.toMatch(
+    /class (MachineReplica|StrictMachine|Definition|\w+Machine|Locks|Queue|ReplicatedMap)\b/,
+  );
 });
 
 test('a node with the option `backups` loads the libraries for S3 and tar at its start', async () => {

@@ -1,4 +1,7 @@
-/** `@gaios/client-base` in Node.js: a client that calls only `StateMachine`s. `gaios/client` adds the handles of typed machines. */
+/**
+ * `@gaios/client-base` in Node.js: a client that calls only `StateMachine`s. This entry is only for the workspace. Users get
+ * `gaios/client`, which adds the handles of typed machines.
+ */
 
 import { Handles } from '@gaios/handles/internal';
 import { connectBase, type Addresses, type BaseClient } from './client.ts';

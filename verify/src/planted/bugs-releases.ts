@@ -1,6 +1,16 @@
 /** Planted bugs in releases, their switches and their adoption (verify/README.md, "Releases"). */
 
-import { bug, engine, machine, oneVoter, probe, services, serving, type ByReleases, type PlantedBug } from './bug.ts';
+import {
+  bug,
+  engine,
+  machine,
+  oneVoter,
+  probe,
+  services,
+  serving,
+  type ByReleases,
+  type PlantedBug,
+} from './bug.ts';
 
 /** A short run in which one voter gets these changes without faults. */
 const calm = (...changes: ByReleases['changes']): ByReleases => ({

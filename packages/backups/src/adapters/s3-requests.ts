@@ -272,15 +272,8 @@ export class Requests {
     const path = key.split('/').map(encode).join('/');
     const url = `${bucketUrl(this.#name, this.#options)}/${path}${search.length > 0 ? '?' : ''}${search.join('&')}`;
     const credentials = { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
-    const { AwsV4Signer } = libraries.loaded ?? (await loadLibraries());
-    const signed = await new AwsV4Signer({
-      ...credentials,
-      service: 's3',
-      region,
-      method,
-      url,
-      headers,
-    }).sign();
+    const { signS3 } = libraries.loaded ?? (await loadLibraries());
+    const signed = await signS3({ ...credentials, region, method, url, headers });
     // Data and credentials go to the endpoint and nowhere else.
     return fetch(url, { method, headers: signed.headers, body: body ?? null, redirect: 'manual', signal });
   }

@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { SnapshotStateMachine, StrictMachine, unchecked, type StateMachine } from 'gaios';
 import { withReplay } from '@gaios/backups/restore/internal';
+import { typedReplay } from '@gaios/plugin/replay/internal';
 import { carryOver } from '../../src/dev/carry-over.ts';
 import { withFolderOrBackup } from '../../src/log/folder.ts';
 import { stateOf } from '../../src/log/inspect.ts';
@@ -23,6 +24,7 @@ const moduleOf = (Class: Class) =>
   ({
     name: 'edited',
     names: [Class.name],
+    typed: typedReplay,
     open: (directory: string) => {
       const machine = new Class({ directory });
       return {
