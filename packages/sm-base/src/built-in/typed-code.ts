@@ -23,5 +23,5 @@ export interface TypedReplica {
 }
 
 /** Returns the replica of a typed machine, or undefined for a plain `StateMachine`. Throws if the class is invalid. */
-export const typedReplicaOf = (machine: object | undefined): TypedReplica | undefined =>
+export const typedReplicaOf = (machine: unknown): TypedReplica | undefined =>
   (machine as { [REPLICA]?: () => { collected(): TypedReplica } } | undefined)?.[REPLICA]?.().collected();

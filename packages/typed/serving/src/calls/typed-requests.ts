@@ -16,7 +16,7 @@ import { notExecuted } from '@gaios/engine/internal';
 import {
   ONLY_FOR_BYTES,
   needsSlots,
-  CommandOrder,
+  type CommandOrder,
   withPosition,
   type NodeAnswer,
   type NodeKind,
