@@ -67,7 +67,6 @@ export type {
 } from './protocol/effects.ts';
 export {
   admit,
-  admitRun,
   agreedTime,
   type Admission,
   type ExecutionRow,

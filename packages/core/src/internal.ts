@@ -11,3 +11,4 @@ export {
 export { isOnlyVoter } from './protocol/configuration.ts';
 export type { GroupLinks, LinkedOptions } from './protocol/links.ts';
 export { RESTORED_PLAN } from './protocol/generations.ts';
+export { admitRun } from './exactly-once/admission.ts';
