@@ -4,7 +4,7 @@
  */
 
 import type { Due } from '@gaios/engine/internal';
-import { type Identity } from '@gaios/sm-base';
+import { GaiosError, type Identity } from '@gaios/sm-base';
 import type { MachinesContext, PeerHandler, SkipRecord } from '@gaios/services/internal';
 import type { DurableLedger } from './durable-ledger.ts';
 import { isListOf, isSkipRecord, withSkips } from './ledger.ts';
@@ -87,17 +87,22 @@ export class SkipExchange implements PeerHandler, Due {
     return sending;
   }
 
-  async #send({ nodeId }: Identity, skips: readonly SkipRecord[]): Promise<void> {
-    const { clock, deadlines } = this.#context;
+  async #send({ nodeId, boot }: Identity, skips: readonly SkipRecord[]): Promise<void> {
+    const { clock, deadlines, peers } = this.#context;
     const body = { groupIdx: 0, skips };
-    const storageId = await this.#ask(nodeId, EXCHANGE_TOPIC, body, { timeoutMs: ANSWER_MS }).catch(() => {});
-    if (typeof storageId === 'string') this.#known.set(nodeId, { storageId, count: skips.length });
+    const answer = await this.#ask(nodeId, EXCHANGE_TOPIC, body, { timeoutMs: ANSWER_MS }).catch(
+      (error: unknown) => error,
+    );
+    if (typeof answer === 'string') this.#known.set(nodeId, { storageId: answer, count: skips.length });
     this.#sending.delete(nodeId);
     if (this.#isClosed) return;
+    // A process without typed machines takes no skips. Its successor may, and `peerUp` tells it.
+    const isRefused = answer instanceof GaiosError && answer.code === 'NOT_DEPLOYED';
+    if (isRefused && peers.liveness.speaker(nodeId)?.boot === boot) return;
     // The peer may not have answered, or may be another process by now.
     if (this.heapIndex < 0) deadlines.set(this, clock.monotonicMs() + RETRY_MS);
     // The command that has added a skip meanwhile waits for this promise, too.
-    if (typeof storageId === 'string' && this.#ledger.durable.skips.length > skips.length)
+    if (typeof answer === 'string' && this.#ledger.durable.skips.length > skips.length)
       await this.#tell(nodeId);
   }
 }
