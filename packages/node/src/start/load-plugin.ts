@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeOptions, Plugin } from '@gaios/operations/internal';
 import { SKIPS_FILE } from '@gaios/services/internal';
-import { typedCode } from '@gaios/sm-base/internal';
+import { HAS_TYPED_CODE } from '@gaios/sm-base/internal';
 import { importPlugin } from '../typed-link.ts';
 
 /** `gaios` sets this when it is imported. A node in virtual time could not wait for an import. */
@@ -20,7 +20,7 @@ export const loadPlugin = async ({
   dataDir,
 }: NodeOptions): Promise<Plugin | undefined> => {
   const isNeeded =
-    typedCode.isLoaded ||
+    HAS_TYPED_CODE in globalThis ||
     machines !== undefined ||
     (performers ?? []).length > 0 ||
     (dataDir !== undefined && existsSync(join(dataDir, SKIPS_FILE)));

@@ -1,16 +1,13 @@
 /** What the code below typed machines may know of them. It loads none of their code. */
 
-/** The symbol is registered, so that a typed class from another copy of Gaios counts, too. */
-const IS_LOADED = Symbol.for('gaios.typedCodeIsLoaded');
+/**
+ * `@gaios/machine` gives the global object a property with this key when it is loaded. The symbol is registered, so that a
+ * typed class from another copy of Gaios counts, too.
+ */
+export const HAS_TYPED_CODE: unique symbol = Symbol.for('gaios.typedCodeIsLoaded');
 
 /** `@gaios/machine` sets these fields when it is loaded. No typed machine can exist in a process before that. */
 export const typedCode = {
-  get isLoaded(): boolean {
-    return Reflect.get(globalThis, IS_LOADED) === true;
-  },
-  set isLoaded(value: boolean) {
-    Reflect.defineProperty(globalThis, IS_LOADED, { value, configurable: true });
-  },
   /** Sets the function that labels the work which a handler leaves behind, such as the callback of a `setTimeout`. */
   labelLateWork: (_label: (() => unknown) | undefined): void => {},
   /** Returns the label of such work, if some is running. */

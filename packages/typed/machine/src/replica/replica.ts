@@ -20,7 +20,7 @@ import {
   type SwitchTrial,
   type MachineStatus,
 } from '@gaios/handles/internal';
-import { typedCode } from '@gaios/sm-base/internal';
+import { HAS_TYPED_CODE } from '@gaios/sm-base/internal';
 import type { Entry, SwitchEntry } from '../protocol/entry-kinds.ts';
 import { decodeEntry, describeEntry, nonceOf, seedOf, shortNonceOf } from '../protocol/entry.ts';
 import type { CommandContext, MachineEffect, MachineTimer } from '../protocol/members.ts';
@@ -88,7 +88,7 @@ export const replicaOf = (machine: unknown): MachineReplica | undefined =>
   (machine as { [REPLICA]?: () => MachineReplica } | null | undefined)?.[REPLICA]?.().collected();
 
 // A node that starts from here on loads the plug-in of typed machines.
-typedCode.isLoaded = true;
+Reflect.defineProperty(globalThis, HAS_TYPED_CODE, { value: true });
 
 export class MachineReplica {
   readonly smId: number;
