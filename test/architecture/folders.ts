@@ -422,7 +422,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     bytes: ['sim/kv', 'sim', 'harness', 'leftovers', 'request-ids'],
     versions: ['sim', 'harness'],
     slots: ['sim', 'harness', 'archive'],
-    keyed: ['harness'],
+    keyed: ['sim', 'harness'],
     purges: [],
     archive: ['sim/checkers', 'sim/kv', 'sim', 'harness'],
     identity: ['sim', 'harness', 'leftovers'],

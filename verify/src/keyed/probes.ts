@@ -4,9 +4,9 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { TestCluster } from '@gaios/testkit/cluster';
 import { violated } from '@gaios/testkit/internal';
-import { simulate } from '@gaios/testkit/sim';
 import { encodeValue, groupOfKey, slotOfKey, type Node } from 'gaios';
 import { expectEqual, onCluster } from '../harness/probe.ts';
+import { simulate } from '../sim/run.ts';
 import { GROUPS, TIMERS, Timers, type Bell } from './timers.ts';
 
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f'];
