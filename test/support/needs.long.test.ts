@@ -17,7 +17,7 @@ beforeAll(() => {
   const file = join(empty, 'summary.json');
   const jest = ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js', '--runTestsByPath'];
   try {
-    spawnSync(process.execPath, [...jest, 'examples/kv/test/clients.test.ts'], {
+    spawnSync(process.execPath, [...jest, 'examples/kv/test/clients.long.test.ts'], {
       cwd: root,
       env: { PATH: empty, TEST_SUMMARY_FILE: file },
     });

@@ -1,4 +1,4 @@
-/** The machines of halfway.test.ts. They throw halfway while the file that their options name exists, and delete it. */
+/** The machines of halfway.long.test.ts. They throw halfway while the file that their options name exists, and delete it. */
 
 import { existsSync, rmSync } from 'node:fs';
 import { text } from 'node:stream/consumers';

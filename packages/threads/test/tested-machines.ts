@@ -1,4 +1,4 @@
-/** The machine of snapshot-tests.test.ts. Gaios can make no new object of it. Its load drops as many orders as its options say. */
+/** The machine of snapshot-tests.long.test.ts. Gaios can make no new object of it. Its load drops as many orders as its options say. */
 
 import { json } from 'node:stream/consumers';
 import { SnapshotStateMachine } from '@gaios/sm-base';

@@ -1,6 +1,6 @@
 /**
  * The policy for transfers, as pure functions. They decide what a node that needs a checkpoint does next, and which
- * transfers get one of the limited slots. policy.test.ts checks that the node always gets a checkpoint, as long as some
+ * transfers get one of the limited slots. policy.long.test.ts checks that the node always gets a checkpoint, as long as some
  * live peer has a useful one.
  */
 

@@ -1,4 +1,4 @@
-/** Throws an error that quotes a value, for thrown-errors.test.ts. */
+/** Throws an error that quotes a value, for thrown-errors.long.test.ts. */
 
 import { GaiosError, StateMachine } from '@gaios/sm-base';
 

@@ -80,7 +80,7 @@ export const metricsOf = {
   handlers: ['gaios_machine_handler_seconds'],
   // It takes a long overload, so packages/node/test/overload.long.test.ts reads this one.
   overload: ['gaios_overload_refusals_total'],
-  // Only a class with `exportSlot` moves, so packages/services/test/slots/copies.test.ts reads this one.
+  // Only a class with `exportSlot` moves, so packages/services/test/slots/copies.long.test.ts reads this one.
   slots: ['gaios_slot_move_seconds'],
   // Only a restore stops a channel, so packages/backups/test/backups/messages.long.test.ts reads this one.
   restore: ['gaios_machine_channels_stopped'],

@@ -11,6 +11,6 @@ Bench.options = {
 
 await import('./checkpoints.long.test.ts');
 await import('./pinned.test.ts');
-await import('./purge.test.ts');
-await import('./migrations.test.ts');
+await import('./purge.long.test.ts');
+await import('./migrations.long.test.ts');
 await import('./large-migrations.test.ts');

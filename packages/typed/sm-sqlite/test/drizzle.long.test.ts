@@ -237,7 +237,7 @@ test('the first ten frames of an error have the line of the query', () => {
       return error.stack.split('\n').slice(0, 11).join();
     }
   };
-  for (const stack of [log.call(stackOf), log.view(stackOf)]) expect(stack).toContain('drizzle.test.ts');
+  for (const stack of [log.call(stackOf), log.view(stackOf)]) expect(stack).toContain('drizzle.long.test.ts');
 });
 
 test('migrations follow the journal, and mistakes are named', () => {

@@ -69,7 +69,7 @@ describe.each(strictKinds)('%s', (_kind, Numbers) => {
     for (const _ of range(5)) {
       const { message, cause } = await failure(shop.order('throws'));
       expect(message).toBe('the command Shop.order threw: the secret of another caller');
-      expect(cause.stack).toContain('transactions.test.ts');
+      expect(cause.stack).toContain('transactions.long.test.ts');
     }
     await cluster.waitForConvergence();
     expect(events).toHaveLength(5);
