@@ -13,7 +13,7 @@ const RELATIVE_IMPORT = /(?:\bfrom |\bimport |\bimport\()['"](\.[^'"\n]+)['"]/g;
 const USES_META = /^(?!\s*(?:\*|\/[*/])).*\bimport\.meta\b(?!\.url\)\('[@a-z])/m;
 const ONLY_TYPES = /^export \{\};$/m;
 /** A second file costs an installation more than the source map of so little code costs a start. */
-const SMALL_LENGTH = 7_500;
+const SMALL_LENGTH = 16_000;
 
 /** The file that marks a package whose build is bundled already (bundle-in-place.mjs). */
 export const BUNDLED = 'dist/.bundled';
