@@ -57,10 +57,12 @@ test('a node with only StateMachines loads of packages/typed just the handles, a
   expect(typed.filter((file) => !/\/typed\/(machine|recipes)\//.test(file))).toEqual([]);
   // CI bundles the build, so the classes say more than the names of the files.
   const code = typed.map((file) => readFileSync(file, 'utf8')).join('\n');
-  expect(code).toMatch(/class MachineHandles\b/);
-  expect(code).not.toMatch(
-    /class (MachineReplica|StrictMachine|Definition|\w+Machine|Locks|Queue|ReplicatedMap)\b/,
+  const classes = [...code.matchAll(/\bclass (?!extends)(\w+)|\b(\w+) = class\b/g)].map(
+    ([, declared, assigned]) => declared ?? assigned,
   );
+  expect(classes).toContain('MachineHandles');
+  const ofMachines = /^(MachineReplica|Definition|\w+Machine|Locks|Queue|ReplicatedMap)$/;
+  expect(classes.filter((name) => ofMachines.test(name))).toEqual([]);
 });
 
 test('a node with the option `backups` loads the libraries for S3 and tar at its start', async () => {
