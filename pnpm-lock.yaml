@@ -935,6 +935,9 @@ importers:
         specifier: workspace:*
         version: link:../sm-base
     devDependencies:
+      arktype:
+        specifier: ^3.0.7
+        version: 3.0.7
       valibot:
         specifier: ^1.6.0
         version: 1.6.0(typescript@7.0.2)

@@ -3,14 +3,12 @@
  * ended, and dies if one exhausts the heap or leaves a rejection behind.
  */
 
-import { createRequire } from 'node:module';
 import { encodeValue } from '@gaios/codec';
+import { type } from 'arktype';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { z as z3 } from 'zod/v3';
 import { validate } from '../dist/validate.js';
-
-const { type } = createRequire(new URL('../../../services/', import.meta.url))('arktype');
 
 const fields = (field) => Object.fromEntries('abcdefghij'.split('').map((name) => [name, field]));
 const many = (length, make) => Array.from({ length }, (_, at) => make(at));
