@@ -14,7 +14,9 @@ import {
   figuresOf,
   SETTLE_MS,
   SMALL_BYTES,
-  startWarm,
+  startCluster,
+  WARM_TIMES,
+  warmFor,
   warmingOf,
   type ClusterRow,
 } from './rows.ts';
@@ -96,7 +98,11 @@ export const compareCluster = async (
   const hasFloor = plan.named && !plan.isHeadline && !plan.alone;
   for (const rows of plan.isInTurns('cluster') ? blocks : []) {
     const first = rows[0]!;
-    const sides = ownSides(builds, async (build) => runningOf(plan, await startWarm(plan, build, first)));
+    const sides = ownSides(builds, async (build) => {
+      const cluster = await startCluster(plan, build, first);
+      const warmUp = Array.from({ length: WARM_TIMES }, () => () => warmFor(cluster, first, plan.warmMs));
+      return { warmUp, ...runningOf(plan, cluster) };
+    });
     if (hasFloor) sides.push(floorSide(plan, first.groups));
     if (phxpaxos !== undefined) sides.push(phxpaxosSide(plan, phxpaxos, first.groups));
     await compareInTurns(plan, rows, sides, comparisons);

@@ -89,17 +89,27 @@ export const clusterBlocks = (plan: Plan): ClusterRow[][] =>
     .map((rows) => rows.filter(({ id }) => plan.wants(id)))
     .filter((rows) => rows.length > 0);
 
-/** Starts a cluster, and warms it up. */
-export const startWarm = async (
-  plan: Plan,
+export const startCluster = (
+  { folder: parentFolder, pin }: Plan,
   build: Omit<Build, 'name'>,
   { groups, leader, voters, hasExecuteBatch }: Configuration,
 ): Promise<Cluster> => {
-  const { folder: parentFolder, pin } = plan;
   const nodeChild = hasExecuteBatch ? BATCH_CHILD : NODE_CHILD;
-  const cluster = await Cluster.start({ ...build, parentFolder, pin, groups, leader, voters, nodeChild });
-  const load = { clients: WARM_CLIENTS, groups, valueBytes: SMALL_BYTES, batch: 1 };
-  await orStop(cluster, cluster.load({ ...load, warmMs: 0, measureMs: WARM_TIMES * plan.warmMs }));
+  return Cluster.start({ ...build, parentFolder, pin, groups, leader, voters, nodeChild });
+};
+
+/** Puts a new cluster under the load with which it warms up. */
+export const warmFor = (
+  cluster: Cluster,
+  { groups }: Configuration,
+  measureMs: number,
+): Promise<LoadResult> =>
+  cluster.load({ clients: WARM_CLIENTS, groups, valueBytes: SMALL_BYTES, batch: 1, warmMs: 0, measureMs });
+
+/** Starts a cluster, and warms it up. */
+const startWarm = async (plan: Plan, build: Omit<Build, 'name'>, row: Configuration): Promise<Cluster> => {
+  const cluster = await startCluster(plan, build, row);
+  await orStop(cluster, warmFor(cluster, row, WARM_TIMES * plan.warmMs));
   return cluster;
 };
 

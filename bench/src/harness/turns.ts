@@ -12,6 +12,11 @@ import type { Plan } from './plan.ts';
 export type Load = () => Promise<Figures>;
 
 export interface Running<Row> {
+  /**
+   * The steps of a long warm-up after the start. The sides take their steps in turns, because V8 drops compiled code and
+   * shrinks the heap in a process that idles while another side warms up.
+   */
+  readonly warmUp?: readonly (() => Promise<unknown>)[];
   /** Warms up with the row's own load. */
   readonly prepare: (row: Row) => Promise<Load>;
   readonly stop: () => Promise<void>;
@@ -99,6 +104,7 @@ const runRound = async <Row extends Named>(
   const running = new Map<Side<Row>, Running<Row>>();
   try {
     for (const side of inOrder(sidesOf(rows), round)) running.set(side, await blaming(side, side.start()));
+    await warmInTurns(running);
     for (const row of rows) {
       const own = sidesOf([row]);
       plan.say(`${row.id}: ${own.map(titleOf).join(', ')} (round ${round + 1})`);
@@ -109,6 +115,15 @@ const runRound = async <Row extends Named>(
   } finally {
     await Promise.all([...running.values()].map(({ stop }) => stop()));
   }
+};
+
+const warmInTurns = async <Row>(running: ReadonlyMap<Side<Row>, Running<Row>>): Promise<void> => {
+  const steps = Math.max(0, ...[...running.values()].map(({ warmUp = [] }) => warmUp.length));
+  for (let at = 0; at < steps; at++)
+    for (const [side, { warmUp }] of running) {
+      const step = warmUp?.[at];
+      if (step !== undefined) await blaming(side, step());
+    }
 };
 
 const runRow = async <Row extends Named>(
