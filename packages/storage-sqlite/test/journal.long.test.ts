@@ -360,7 +360,11 @@ describe('a flush', () => {
       },
       nowMs: () => 0,
     };
-    const engine = open({ synchronous: 'full' }, disk, { ...engineSizes, bufferBytesMin: 10_000 });
+    const engine = open({ synchronous: 'full' }, disk, {
+      ...engineSizes,
+      bufferCommitsMin: 1,
+      bufferBytesMin: 10_000,
+    });
     const fill = (): void => {
       for (let id = 1; id < 100; id++) putOne(engine, id, 1000);
     };
@@ -370,7 +374,13 @@ describe('a flush', () => {
   it('leaves SQLite syncing if the thread ends during a flush and Node closes the database', () => {
     const pragma = jest.spyOn(Database.prototype, 'pragma');
     const disk = new SlowDisk();
-    const sizes = { ...engineSizes, bufferBytesMin: 10_000, bufferBytesPerGroup: 1000, sliceGroupsMax: 1 };
+    const sizes = {
+      ...engineSizes,
+      bufferCommitsMin: 1,
+      bufferBytesMin: 10_000,
+      bufferBytesPerGroup: 1000,
+      sliceGroupsMax: 1,
+    };
     const engine = open({ synchronous: 'full' }, disk, sizes);
     const [database] = pragma.mock.contexts as Database.Database[];
     pragma.mockRestore();
@@ -391,7 +401,13 @@ describe('a flush', () => {
 
   it('indexes many groups a few at a time', () => {
     const transaction = jest.spyOn(Tables.prototype, 'transaction');
-    const sizes = { ...engineSizes, bufferBytesMin: 1, bufferBytesPerGroup: 1000, sliceGroupsMax: 1 };
+    const sizes = {
+      ...engineSizes,
+      bufferCommitsMin: 1,
+      bufferBytesMin: 1,
+      bufferBytesPerGroup: 1000,
+      sliceGroupsMax: 1,
+    };
     const engine = open({ journalBytesMax: 1e6 }, undefined, sizes);
     let most = 0;
     for (let id = 1; id <= 20; id++) {
@@ -548,6 +564,7 @@ describe('commits', () => {
     const sizes = {
       ...engineSizes,
       directBytesMin: 1000,
+      bufferCommitsMin: 1,
       bufferBytesMin: 10_000,
       bufferBytesPerGroup: 1000,
       pieceBytes: 4096,

@@ -173,6 +173,7 @@ class Schedule {
       ...engineSizes,
       bufferBytesMin: random.pick([1000, 10_000, 40_000]),
       bufferBytesPerGroup: random.pick([100, 4000]),
+      bufferCommitsMin: random.pick([1, 1, 20]),
       directBytesMin: random.pick([200, 1000, 4000, Infinity]),
       segmentBytes: random.pick([5000, 50_000, 500_000]),
       pieceBytes: random.pick([1000, 4096, 100_000]),

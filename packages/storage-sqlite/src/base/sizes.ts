@@ -15,6 +15,11 @@ export interface EngineSizes {
    * of the index per flush, however little it wrote.
    */
   readonly bufferBytesPerGroup: number;
+  /**
+   * A journal file is full only with this many commits, unless it has reached its largest size. A flush syncs SQLite's
+   * files three times, however little it moves, and those syncs delay the syncs of the commits.
+   */
+  readonly bufferCommitsMin: number;
   /** If commits are at least this large on average, they are written directly into a segment, bytes. */
   readonly directBytesMin: number;
   /** A segment of this size gets no further buffers, bytes. */
@@ -39,6 +44,7 @@ export const engineSizes: EngineSizes = {
   bufferBytesMin: 2 ** 20,
   memoryBytes: 2 ** 20,
   bufferBytesPerGroup: 2 ** 16,
+  bufferCommitsMin: 512,
   directBytesMin: 96 * 2 ** 10,
   segmentBytes: 64 * 2 ** 20,
   pieceBytes: 2 ** 18,

@@ -132,7 +132,13 @@ test('commits in flight begin on pages of their own, and the journal turns when 
 });
 
 test('compaction does not write records again that another commit in flight deletes', () => {
-  const small = { bufferBytesMin: 20_000, bufferBytesPerGroup: 100, segmentBytes: 20_000, moveBytesMax: 100 };
+  const small = {
+    bufferBytesMin: 20_000,
+    bufferCommitsMin: 1,
+    bufferBytesPerGroup: 100,
+    segmentBytes: 20_000,
+    moveBytesMax: 100,
+  };
   const records = (from: number, count: number, bytes: number): LogRecord[] =>
     Array.from({ length: count }, (_, at) => {
       return { instanceId: from + at, ballot: 1, chosen: true, value: new Uint8Array(bytes) };

@@ -51,6 +51,8 @@ export class Journal {
   #active: 0 | 1 = 0;
   /** Set while the present buffer is written directly into a segment. */
   #direct: { readonly location: SegmentLocation; readonly file: FrameFile } | undefined;
+  /** Number of commits in the present buffer. */
+  #commits = 0;
   /** Moving average of the size of a commit. */
   #meanBytes = 0;
 
@@ -91,7 +93,7 @@ export class Journal {
 
   /** How full the buffer is if it contains something of `groups` groups. At 1 or more it is time to turn. */
   fillWith(groups: number): number {
-    const { bufferBytesMin, bufferBytesPerGroup, directBytesMin } = this.#sizes;
+    const { bufferBytesMin, bufferBytesPerGroup, bufferCommitsMin, directBytesMin } = this.#sizes;
     const { length, fileLength } = this.buffer;
     if (this.#direct !== undefined) {
       // Syncs of small commits take longer in a segment. The wide margin avoids switching whenever the size of commits
@@ -100,7 +102,9 @@ export class Journal {
       return isMisplaced ? 1 : fileLength / this.#bytesMax;
     }
     const bufferBytes = Math.max(bufferBytesMin, groups * bufferBytesPerGroup);
-    return Math.max(length / Math.min(bufferBytes, this.#bytesMax), fileLength / this.#bytesMax);
+    // Large commits do not wait for the count, because the turn is what sends them directly to a segment.
+    const byCommits = this.#meanBytes < directBytesMin ? this.#commits / bufferCommitsMin : Infinity;
+    return Math.max(Math.min(length / bufferBytes, byCommits), fileLength / this.#bytesMax);
   }
 
   /** Whether the journal must turn, even if it has to wait for the flush. */
@@ -114,6 +118,7 @@ export class Journal {
    */
   append(frame: Frame, usesDirectIo = false): void {
     this.#file.append(frame, usesDirectIo ? this.#directWriter : undefined);
+    this.#commits++;
     this.#meanBytes += (frame.length - this.#meanBytes) * meanShare;
   }
 
@@ -124,6 +129,7 @@ export class Journal {
   turn(behind: SegmentLocation): void {
     this.#closeDirect();
     this.#active = this.#active === 0 ? 1 : 0;
+    this.#commits = 0;
     if (this.#meanBytes >= this.#sizes.directBytesMin) this.#openDirect(behind);
     this.buffer.restart(this.#direct !== undefined);
     this.#files[this.#active].restart(this.#bytesMax);

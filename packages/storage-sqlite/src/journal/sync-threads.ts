@@ -55,7 +55,10 @@ class SyncThreads {
 
   /** How long the disk has taken for the last sync, or for one in flight if that is longer. Infinity: unknown. */
   get diskMs(): number {
-    return this.#threads.reduce((mostMs, thread) => Math.max(mostMs, diskMsOf(thread)), this.#lastMs);
+    let mostMs = this.#lastMs;
+    for (const thread of this.#threads)
+      if (thread.sync !== undefined) mostMs = Math.max(mostMs, diskMsOf(thread));
+    return mostMs;
   }
 
   sync(descriptor: number, done: Synced): void {
