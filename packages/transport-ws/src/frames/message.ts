@@ -15,13 +15,16 @@ const lengthFollows = 126;
 
 /**
  * Returns the whole WebSocket message for a frame of less than 64 KiB. The side that has dialled must mask its messages.
- * It uses a mask of zeros, which leaves the bytes as they are (dial.ts).
+ * It uses a mask of zeros, which leaves the bytes as they are (dial.ts). The message is built in `memory`, if that is
+ * given and large enough.
  */
-export function sealMessage(fields: FrameFields, isMasked: boolean): Buffer {
+export function sealMessage(fields: FrameFields, isMasked: boolean, memory?: Buffer): Buffer {
   const length = frameBytesOf(fields);
   const maskAt = length < lengthFollows ? 2 : 4;
   const frameAt = isMasked ? maskAt + maskBytes : maskAt;
-  const message = Buffer.allocUnsafe(frameAt + length);
+  const size = frameAt + length;
+  const message =
+    memory !== undefined && size <= memory.length ? memory.subarray(0, size) : Buffer.allocUnsafe(size);
   message[0] = wholeBinary;
   message[1] = Math.min(length, lengthFollows) | (isMasked ? maskedFlag : 0);
   if (length >= lengthFollows) message.writeUInt16BE(length, 2);
