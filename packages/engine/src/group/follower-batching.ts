@@ -1,12 +1,12 @@
 /**
  * Lets a follower put off execution briefly, so that it executes several instances together, which takes less CPU time
  * than one by one. The follower still votes at once. It puts off execution only while nobody on its node could notice.
- * So it executes at once after a recent call, and if there is a watcher, a live view or a listener for `executed`. Only
- * the entries of typed machines are put off.
+ * So it executes at once after a recent call, and if there is a watcher, a live view or a listener for `executed`. With
+ * `announceDelayMs: 0`, it always executes at once.
  */
 
 import type { ChosenInstance } from '@gaios/core';
-import { decodeBatch } from '@gaios/sm-base';
+import { everySmId } from '@gaios/sm-base/internal';
 import type { Due } from '../util/deadlines.ts';
 import type { GroupShared } from './types.ts';
 
@@ -29,6 +29,7 @@ const AFTER_CALL_MS = 1_000;
 interface BatchingGroup {
   readonly groupIdx: number;
   readonly view: { readonly role: string };
+  readonly tuning: { readonly announceDelayMs: number };
   readonly calls: number;
   readonly waiters: { readonly hasAny: boolean };
   wake(): void;
@@ -53,8 +54,8 @@ export class FollowerBatching implements Due {
   /** Returns whether the execution of these instances is put off. If so, a deadline wakes the group later. */
   postpones(instances: readonly ChosenInstance[]): boolean {
     const group = this.#group;
-    const { clock, deadlines, telemetry, listener } = this.#shared;
-    if (group.view.role !== 'follower' || !listener.mayLag(group.groupIdx)) return false;
+    const { clock, deadlines, telemetry } = this.#shared;
+    if (group.view.role !== 'follower' || group.tuning.announceDelayMs === 0) return false;
     const isObserved = group.calls > 0 || group.waiters.hasAny || telemetry.wants('executed');
     const nowMs = clock.monotonicMs();
     if (isObserved || nowMs < this.#calledMs + AFTER_CALL_MS || !instances.every(this.#mayLag)) return false;
@@ -83,19 +84,11 @@ export class FollowerBatching implements Due {
   }
 
   /**
-   * Whether all proposals in this instance may be executed late. That is never true for a plain `StateMachine`, which
-   * may tell its program of each change, nor for the built-in machines, for which other nodes wait.
+   * Whether all proposals in this instance may be executed late. That is never true for the built-in machines, for which
+   * other nodes wait.
    */
-  readonly #mayLag = ({ value }: ChosenInstance): boolean => {
-    try {
-      const { proposals } = decodeBatch(value);
-      return (
-        proposals.length > 0 &&
-        proposals.every(({ smId }) => this.#shared.listener.mayLag(this.#group.groupIdx, smId))
-      );
-    } catch {
-      // Do not put off a value that cannot be decoded. The executor stops the group when it reaches that value.
-      return false;
-    }
-  };
+  readonly #mayLag = ({ value }: ChosenInstance): boolean => everySmId(value, this.#mayMachineLag);
+
+  readonly #mayMachineLag = (smId: number): boolean =>
+    this.#shared.listener.mayLag(this.#group.groupIdx, smId);
 }

@@ -41,10 +41,10 @@ export interface GroupListener {
   /** The group has executed everything up to this instance. */
   executed(groupIdx: number, upTo: number): void;
   /**
-   * Whether nobody on this node would notice if the machine executed a little later. That is so for a typed machine
-   * that nobody watches. Without `smId`, it returns whether the group has any such machine.
+   * Whether this node may execute the entries of a machine a little later. That is so for a user's machine that has no
+   * watcher and no live query on this node.
    */
-  mayLag(groupIdx: number, smId?: number): boolean;
+  mayLag(groupIdx: number, smId: number): boolean;
   /** The group needs a checkpoint, because no peer still has its log from the instance `from` on. */
   needsCheckpoint(groupIdx: number, from: number): void;
   /** A state machine of the group cannot execute, or executes again. */

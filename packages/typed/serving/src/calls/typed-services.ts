@@ -339,10 +339,10 @@ export class TypedServices extends MachineServices {
     return this.#running.get(groupIdx)?.map(({ effects }) => effects) ?? [];
   }
 
-  override mayLag(groupIdx: number, smId?: number): boolean {
+  override mayLag(groupIdx: number, smId: number): boolean {
     const mayLag = ({ machine: { replica, isWatched } }: Running): boolean =>
-      replica.smId === (smId ?? replica.smId) && !isWatched;
-    return this.#running.get(groupIdx)?.some(mayLag) === true;
+      replica.smId === smId && !isWatched;
+    return this.#running.get(groupIdx)?.some(mayLag) === true || super.mayLag(groupIdx, smId);
   }
 
   override stalled(groupIdx: number): void {
