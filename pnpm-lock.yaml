@@ -588,9 +588,40 @@ importers:
 
   packages/cli:
     dependencies:
-      '@exodus/bytes':
+      '@gaios/cli-base':
+        specifier: workspace:*
+        version: link:../cli-base
+      '@gaios/commands':
+        specifier: workspace:*
+        version: link:../typed/commands
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+    devDependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../typed/client
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../typed/recipes
+      '@gaios/sm-sqlite':
+        specifier: workspace:*
+        version: link:../typed/sm-sqlite
+      better-sqlite3:
+        specifier: link:../../scripts/better-sqlite3
+        version: link:../../scripts/better-sqlite3
+      commander:
         specifier: 'catalog:'
-        version: 1.16.0(@noble/hashes@2.5.1)
+        version: 14.0.3
+      gaios:
+        specifier: workspace:*
+        version: link:../node
+      tsx:
+        specifier: 'catalog:'
+        version: 4.23.15
+
+  packages/cli-base:
+    dependencies:
       '@gaios/autopilot':
         specifier: workspace:*
         version: link:../autopilot
@@ -600,15 +631,9 @@ importers:
       '@gaios/checkpoint':
         specifier: workspace:*
         version: link:../checkpoint
-      '@gaios/client':
+      '@gaios/client-base':
         specifier: workspace:*
-        version: link:../typed/client
-      '@gaios/codec':
-        specifier: workspace:*
-        version: link:../codec
-      '@gaios/config-sm':
-        specifier: workspace:*
-        version: link:../config-sm
+        version: link:../client-base
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
@@ -618,30 +643,15 @@ importers:
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../typed/machine
       '@gaios/operations':
         specifier: workspace:*
         version: link:../operations
-      '@gaios/plugin':
-        specifier: workspace:*
-        version: link:../typed/plugin
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
-      '@gaios/recipes':
-        specifier: workspace:*
-        version: link:../typed/recipes
-      '@gaios/releases':
-        specifier: workspace:*
-        version: link:../typed/releases
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
-      '@gaios/serving':
-        specifier: workspace:*
-        version: link:../typed/serving
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -657,22 +667,28 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
-      csv-parse:
-        specifier: 'catalog:'
-        version: 7.0.3
       gaios:
         specifier: workspace:*
         version: link:../node
       modern-tar:
         specifier: 'catalog:'
         version: 0.8.7
-      stream-json:
-        specifier: 'catalog:'
-        version: 3.9.1
       tsx:
         specifier: 'catalog:'
         version: 4.23.15
     devDependencies:
+      '@gaios/config-sm':
+        specifier: workspace:*
+        version: link:../config-sm
+      '@gaios/plugin':
+        specifier: workspace:*
+        version: link:../typed/plugin
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../typed/recipes
+      '@gaios/releases':
+        specifier: workspace:*
+        version: link:../typed/releases
       '@gaios/sm-sqlite':
         specifier: workspace:*
         version: link:../typed/sm-sqlite
@@ -1169,6 +1185,79 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+
+  packages/typed/commands:
+    dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.5.1)
+      '@gaios/backups':
+        specifier: workspace:*
+        version: link:../../backups
+      '@gaios/cli-base':
+        specifier: workspace:*
+        version: link:../../cli-base
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../client
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../../engine
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/operations':
+        specifier: workspace:*
+        version: link:../../operations
+      '@gaios/plugin':
+        specifier: workspace:*
+        version: link:../plugin
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../recipes
+      '@gaios/releases':
+        specifier: workspace:*
+        version: link:../releases
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../../services
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../serving
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+      '@gaios/storage-sqlite':
+        specifier: workspace:*
+        version: link:../../storage-sqlite
+      '@gaios/threads':
+        specifier: workspace:*
+        version: link:../../threads
+      better-sqlite3:
+        specifier: link:../../../scripts/better-sqlite3
+        version: link:../../../scripts/better-sqlite3
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      csv-parse:
+        specifier: 'catalog:'
+        version: 7.0.3
+      stream-json:
+        specifier: 'catalog:'
+        version: 3.9.1
+    devDependencies:
+      '@gaios/sm-sqlite':
+        specifier: workspace:*
+        version: link:../sm-sqlite
+      gaios:
+        specifier: workspace:*
+        version: link:../../node
 
   packages/typed/machine:
     dependencies:

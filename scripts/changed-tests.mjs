@@ -34,12 +34,16 @@ export const TESTED_IN = {
     leader: ['machines'],
     skips: ['machines', 'watchdog'],
   },
-  'packages/cli': {
+  'packages/typed/commands': {
+    import: ['data'],
+    module: ['releases'],
+    recipes: ['calls'],
+    replay: ['releases'],
+  },
+  'packages/cli-base': {
     classes: ['machine'],
     export: ['data'],
-    import: ['data'],
     member: ['admin'],
-    recipes: ['calls'],
     replay: ['log'],
     restore: ['checkpoint'],
   },

@@ -14,7 +14,7 @@ export const versionEdits = ({ released, commit, next }) => {
     { paths: /^(README\.md|docs\/.*\.md|deploy\/Dockerfile)$/, find: after('\\bgaios[:-]'), replace: next },
     { paths: /^CHANGELOG\.md$/, find: /^(?=## )/m, replace: `## ${next}\n\n` },
     {
-      paths: /^packages\/cli\/src\/admin\/versions\.ts$/,
+      paths: /^packages\/cli-base\/src\/admin\/versions\.ts$/,
       find: /(?<=LAST_RELEASE = ')[^']+/,
       replace: released,
     },

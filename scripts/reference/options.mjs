@@ -1,5 +1,5 @@
 /** The pages of options and of tuning. */
-import { amountOf } from '../../packages/cli/dist/server/tuning-help.js';
+import { amountOf } from '../../packages/cli-base/dist/server/tuning-help.js';
 import { code, linked, page, table } from './markdown.mjs';
 
 export const optionsPage = (declarations) =>

@@ -32,10 +32,11 @@ const textOf = (file: string): string => readFileSync(join(packages, file), 'utf
 const isOfNode = (file: string): boolean =>
   !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|typed\/releases|backups\/src\/restore)\//.test(file) &&
   file !== 'operations/src/repair/plan.ts' &&
-  (!file.startsWith('cli/') || file.startsWith('cli/src/machine/'));
+  (!/^(cli|cli-base|typed\/commands)\//.test(file) || file.startsWith('cli-base/src/machine/'));
 
-const families = readdirSync(join(packages, 'cli/src/commands'), { recursive: true, encoding: 'utf8' })
-  .flatMap((path) => (path.endsWith('.ts') ? textOf(`cli/src/commands/${path}`) : []))
+const families = filesIn('src')
+  .filter((file) => /^(cli-base|typed\/commands)\/src\/commands\//.test(file))
+  .map(textOf)
   .flatMap((text) => [...text.matchAll(/\.command\('([a-z-]+)'/g)].map(([, name]) => name));
 
 const advises = (line: string): boolean => {

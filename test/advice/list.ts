@@ -14,7 +14,7 @@ export interface Advice {
 const identity = 'engine/src/identity/notices.ts';
 const binding = 'engine/src/membership/disk-binding.ts';
 const health = 'operations/src/health/members.ts';
-const report = 'cli/src/machine/report.ts';
+const report = 'cli-base/src/machine/report.ts';
 
 export const ADVICE = {
   // Disks and addresses

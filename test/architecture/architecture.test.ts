@@ -36,7 +36,7 @@ describe('ARCHITECTURE.md', () => {
   test("names each folder of a package, unless the package's README does", () => {
     // The folders of the command are named after its commands.
     const folders = workspace.files.flatMap(
-      ({ path }) => /^packages\/(?!cli\/).*\/src\/.*(?=\/)/.exec(path) ?? [],
+      ({ path }) => /^packages\/(?!cli-base\/|typed\/commands\/).*\/src\/.*(?=\/)/.exec(path) ?? [],
     );
     const unnamed = [...new Set(folders)].filter((folder) => {
       const [owner = ''] = folder.split('/src/');

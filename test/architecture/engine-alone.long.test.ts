@@ -1,4 +1,4 @@
-/** Proves that the engine needs nothing of packages/typed: a copy of the workspace without that folder builds and runs the examples. */
+/** Proves that the engine needs nothing of packages/typed: a copy of the workspace without that folder builds the command, and runs the examples. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -11,26 +11,35 @@ import { freePorts } from '../support/ports.ts';
 import { packageFolders, root } from './workspace.ts';
 
 const EXAMPLES = ['examples/echo', 'examples/kv', 'examples/store'];
-/** The build takes half a minute on an idle machine. */
+/** The build takes a minute on an idle machine. */
 const BUILD_MS = 400_000;
 const TOKEN = 'a token for the test of the store';
 
+/** The types that the signatures of `node.machine`, `node.allGroups` and `node.perform` name, with their parameters. */
+const NO_TYPES = `
+export type AnyMachine = object;
+export type MachineClass<_M = AnyMachine> = never;
+export type StrictClass = { readonly prototype: never };
+export type Handle<_M> = never;
+export type AllGroupsHandle<_M> = never;
+export type KeylessMachine<_Class> = never;
+export type NodeHandleOptionsOf<_Class> = [];
+export type KeylessOptionsOf<_Class, _Where> = [];
+export type AllGroupsOptionsOf<_Class, _Where> = [];
+export type EffectsOf<_M> = Record<string, never>;
+export type EffectResultOf<_M, _Name> = never;
+export type MachineHandles = Handles & Record<'machine' | 'allGroups', (...given: unknown[]) => never>;`;
+
 const NO_LINK = `
 import { Handles } from '@gaios/handles/internal';
-export const typedCaller = { Handles, optIn: { smId: 0, names: [] } };
-export const importPlugin = () => Promise.resolve(undefined);`;
-
-/** The store's README starts it with the command `gaios`, which needs typed machines. This program takes its place. */
-const STORE_NODE = `
-import { Node } from 'gaios/engine';
-import { GROUPS } from './dist/rows.js';
-import { expose, start, threads } from './dist/server.js';
-const [dataDir, address, clientAddress, token] = process.argv.slice(2);
-const clients = { address: clientAddress, token, expose };
-start(await Node.run({ nodeId: 1, nodes: [{ nodeId: 1, address }], dataDir, groupCount: GROUPS, threads, clients }));
-console.log('ready');`;
+import type { Plugin } from '@gaios/operations/internal';
+import type { TypedCaller } from '@gaios/services/internal';
+${NO_TYPES}
+export const typedCaller: TypedCaller = { Handles, optIn: { smId: 0, names: [] } };
+export const importPlugin = (): Promise<Plugin | undefined> => Promise.resolve(undefined);`;
 
 const copy = mkdtempSync(join(tmpdir(), 'gaios-alone-'));
+const GAIOS = join(copy, 'packages/cli/dist/main.js');
 
 const run = (args: readonly string[], options: object = {}): string =>
   execFileSync(process.execPath, args, { cwd: copy, encoding: 'utf8', timeout: BUILD_MS, ...options });
@@ -54,8 +63,8 @@ beforeAll(() => {
   // These entries of `gaios` export typed machines.
   for (const entry of ['index', 'internal', 'migrate']) rmSync(join(copy, `packages/node/src/${entry}.ts`));
   writeFileSync(join(copy, 'packages/node/src/typed-link.ts'), NO_LINK);
-  // A check of types would fail at the signature of `node.machine`. rules.ts covers all other imports of types.
-  run(['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...EXAMPLES]);
+  writeFileSync(join(copy, 'packages/cli/src/typed-link.ts'), 'export {};');
+  run(['node_modules/typescript/bin/tsc', '-b', 'packages/cli', ...EXAMPLES]);
 }, BUILD_MS);
 
 afterEach(() => ServerProcess.killAll());
@@ -79,15 +88,26 @@ test('kv keeps a key in SQLite', async () => {
   expect(await client.send('GET', 'color')).toEqual({ kind: 'answer', value: 'red' });
 });
 
-test('store serves its client from a thread', async () => {
+test('gaios serve runs the store, which serves its client from a thread', async () => {
   const port = await freePorts(2);
-  const [program, clientAddress] = [join(copy, 'examples/store/node.mjs'), `127.0.0.1:${port + 1}`];
-  writeFileSync(program, STORE_NODE);
-  const args = [join(copy, 'store-data'), `127.0.0.1:${port}`, clientAddress, TOKEN];
-  await new ServerProcess([process.execPath, program, ...args]).prints('ready');
+  const clientAddress = `127.0.0.1:${port + 1}`;
+  const [module, tokenFile] = [join(copy, 'examples/store/dist/server.js'), join(copy, 'token')];
+  writeFileSync(tokenFile, TOKEN, { mode: 0o600 });
+  const flags = `--node-id 1 --nodes 1=127.0.0.1:${port} --clients-address ${clientAddress}`.split(' ');
+  const paths = ['--data-dir', join(copy, 'store-data'), '--clients-token-file', tokenFile];
+  await new ServerProcess([process.execPath, GAIOS, 'serve', module, ...flags, ...paths]).prints('"started"');
   const env = { GAIOS_CLIENTS: clientAddress, GAIOS_TOKEN: TOKEN };
   const call = (...words: string[]): unknown =>
     JSON.parse(run(['examples/store/dist/client.js', ...words], { env }));
   expect(call('put', 'color', 'red')).toEqual({ status: 'ok', version: 1 });
   expect(call('get', 'color')).toEqual({ version: 1, value: 'red' });
+});
+
+test('the command has only what serves a StateMachine, and says so where it needs more', () => {
+  const names = [...run([GAIOS, '--help']).matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
+  expect(names).toEqual(
+    expect.arrayContaining(['serve', 'dev', 'machine', 'log', 'call', 'watch', 'export']),
+  );
+  expect(names.filter((name) => /^(build|sql|import|map|queue|lock)$/.test(name))).toEqual([]);
+  expect(() => run([GAIOS, 'serve', '--check'], { stdio: 'pipe' })).toThrow('needs typed machines');
 });

@@ -63,7 +63,9 @@ const TYPED_TYPE = `import type { X } from '@gaios/machine/caller';`;
 const broken: readonly (readonly [string, Sources])[] = [
   [UNTYPED, { 'proto/src/x.ts': TYPED_TYPE }],
   [UNTYPED, { 'packages/services/src/x.ts': TYPED_TYPE }],
-  [UNTYPED, { 'packages/node/src/node.ts': TYPED_VALUE }],
+  [UNTYPED, { 'packages/node/src/node.ts': TYPED_TYPE }],
+  [UNTYPED, { 'packages/cli-base/src/x.ts': TYPED_TYPE }],
+  [UNTYPED, { 'packages/cli/src/main.ts': TYPED_VALUE }],
   [UNTYPED, { 'packages/node/src/assembly.ts': TYPED_TYPE }],
   [UNTYPED, { 'examples/kv/src/x.ts': TYPED_VALUE }],
   [
@@ -97,7 +99,7 @@ const broken: readonly (readonly [string, Sources])[] = [
   [GATE, { 'packages/typed/sm-sqlite/src/x.ts': 'rmSync(path);' }],
   [OPERATED, { 'packages/operations/src/x.ts': 'let group: Group;' }],
   [OPERATED, { 'packages/backups/src/x.ts': 'let group: Group;' }],
-  [COMMANDS, { 'packages/cli/src/log/x.ts': "parent.command('log').description('');" }],
+  [COMMANDS, { 'packages/cli-base/src/log/x.ts': "parent.command('log').description('');" }],
   [PLACE, { 'packages/novel/src/x.ts': '' }],
   [DOWNWARDS, base(`import type { Ballot } from '@gaios/core';`)],
   [DOWNWARDS, core(`import { Node } from 'gaios';`)],
@@ -166,7 +168,7 @@ const kept: readonly (readonly [string, Sources])[] = [
     {
       'packages/typed/client/src/x.ts': TYPED_VALUE,
       'packages/node/src/typed-link.ts': TYPED_VALUE,
-      'packages/node/src/node.ts': TYPED_TYPE,
+      'packages/cli/src/typed-link.ts': TYPED_VALUE,
       'proto/src/x.ts': `import { x } from '@gaios/handles/internal';`,
     },
   ],

@@ -209,8 +209,9 @@ export const layers: Readonly<Record<string, Layer>> = {
     'gaios',
     'gaios/internal',
   ),
-  'packages/cli': impure(
-    '@gaios/cli',
+  'packages/cli-base': impure(
+    '@gaios/cli-base',
+    ...BELOW_RUNTIME,
     '@gaios/engine',
     '@gaios/autopilot/placement/internal',
     '@gaios/threads',
@@ -221,17 +222,36 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/backups/util/internal',
     '@gaios/services',
     '@gaios/services/json/internal',
+    '@gaios/client-base',
+    '@gaios/client-base/node/internal',
+    '@gaios/storage-sqlite',
+    // The other entries of `gaios` load typed machines.
+    'gaios/engine',
+    'gaios/command/internal',
+  ),
+  'packages/typed/commands': impure(
+    '@gaios/commands',
+    '@gaios/cli-base',
+    '@gaios/cli-base/calls/internal',
+    '@gaios/cli-base/tools/internal',
+    ...WITH_TYPED,
+    '@gaios/engine',
+    '@gaios/threads',
+    '@gaios/operations',
+    '@gaios/operations/client/internal',
+    '@gaios/backups/restore/internal',
+    '@gaios/services',
+    '@gaios/services/json/internal',
+    '@gaios/storage-sqlite',
     '@gaios/client',
     '@gaios/recipes',
     '@gaios/recipes/client',
     '@gaios/releases/register',
-    '@gaios/plugin/replay/internal',
-    ...WITH_TYPED,
+    '@gaios/releases/built-ins/internal',
     '@gaios/plugin',
-    '@gaios/storage-sqlite',
-    'gaios',
-    'gaios/internal',
+    '@gaios/plugin/replay/internal',
   ),
+  'packages/cli': impure('@gaios/cli', '@gaios/cli-base', '@gaios/commands', '@gaios/sm-base'),
   'examples/bank': impure('bank', 'gaios', '@gaios/client', '@gaios/sm-sqlite'),
   'examples/echo': impure('echo', 'gaios/engine'),
   'examples/election': impure('election', 'gaios/engine'),
@@ -301,7 +321,9 @@ const packageOf = (specifier: string): string =>
 const COMPUTED_IMPORTS = new Set([
   'bench/src/wide/row.ts',
   'packages/typed/releases/src/bundle.ts',
-  'packages/cli/src/module/machines-module.ts',
+  'packages/cli-base/src/module/machines-module.ts',
+  // It imports the module that has plugged into the command.
+  'packages/cli-base/src/dev/nodes.ts',
   'verify/src/mutation/loader.ts',
   'verify/src/worlds/main.ts',
   'verify/src/worlds/product.ts',
@@ -420,7 +442,7 @@ export const operationsUseOperatedGroup: Rule = ({ files }) =>
 /** Every command of the CLI is declared below `commands/`, so that is where to look for a flag or a help text. */
 export const commandsHaveOneHome: Rule = ({ files }) =>
   files
-    .filter(({ path }) => /^packages\/cli\/src\/(?!commands\/)/.test(path))
+    .filter(({ path }) => /^packages\/(cli|cli-base|typed\/commands)\/src\/(?!commands\/)/.test(path))
     .flatMap((file) => using(file, ['.command()', '.addCommand()']));
 
 /** A folder with more files has more than one subject. Tests do not count. */
@@ -505,12 +527,10 @@ const reachedFrom = (graph: Graph, start: readonly string[]): Set<string> => {
 
 const isTyped = (path: string | undefined): boolean => path?.startsWith('packages/typed/') === true;
 
-/** The files of `gaios` that name typed machines: its entries, and the one link from `gaios/engine`. */
-const ASSEMBLING = /^packages\/node\/src\/(index|internal|migrate|typed-link)\.ts$/;
-/** The methods of `Node` have the types of typed handles in their signatures. */
-const NAMING_TYPES = 'packages/node/src/node.ts';
-/** The command and the testkit serve both kinds of machine, and sit above `gaios`. No node needs them. */
-const ABOVE_BOTH = /^packages\/(cli|testkit)\//;
+/** The files that assemble `gaios`: its entries with typed machines, the link from `gaios/engine`, and that from the command. */
+const ASSEMBLING = /^packages\/(node\/src\/(index|internal|migrate|typed-link)|cli\/src\/typed-link)\.ts$/;
+/** The testkit serves both kinds of machine, and sits above `gaios`. No node needs it. */
+const ABOVE_BOTH = /^packages\/testkit\//;
 /** The product, and the examples that must run without typed machines. */
 const BORDERED = /^(packages|proto|examples\/(echo|election|kv|store))\//;
 
@@ -521,9 +541,7 @@ export const typedMachinesStayInTheirFolder: Rule = ({ files }) =>
     .filter(({ path }) => !ASSEMBLING.test(path) && !ABOVE_BOTH.test(path))
     .flatMap(({ path, imports }) =>
       imports
-        .filter(
-          ({ specifier, typeOnly }) => isTyped(ownerOf(specifier)) && !(typeOnly && path === NAMING_TYPES),
-        )
+        .filter(({ specifier }) => isTyped(ownerOf(specifier)))
         .map(({ specifier }) => `${path} imports ${specifier}, which is in packages/typed`),
     );
 

@@ -3,7 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { LAST_RELEASE } from '../../packages/cli/src/admin/versions.ts';
+import { LAST_RELEASE } from '../../packages/cli-base/src/admin/versions.ts';
 import { version } from '../../packages/node/src/version.ts';
 import { applyEdits, versionEdits } from '../../scripts/version-edits.mjs';
 import { needs } from '../support/needs.ts';

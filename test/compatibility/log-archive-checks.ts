@@ -1,8 +1,8 @@
 /** Reads a stored log archive from its backup on, as a restore does. */
 
 import { expect } from '@jest/globals';
-import { fetchBackup } from '../../packages/cli/src/checkpoint/fetch.ts';
-import { withScratch } from '../../packages/cli/src/temporary.ts';
+import { fetchBackup } from '../../packages/cli-base/src/checkpoint/fetch.ts';
+import { withScratch } from '../../packages/cli-base/src/temporary.ts';
 import { findCheckpoints } from '../../packages/backups/src/replay/find.ts';
 import { decodeBatch, unwrapRequest } from '../../packages/sm-base/src/index.ts';
 import * as backups from '../../packages/backups/src/internal.ts';

@@ -245,7 +245,7 @@ test('the chart fits both images and the version of the package', () => {
   const { runAsUser, runAsGroup } = parse(read('deploy/helm/gaios/values.yaml')).podSecurityContext;
   expect(parse(read('deploy/helm/gaios/Chart.yaml')).appVersion).toBe(version);
   expect(runAsUser).toBeGreaterThan(0);
-  for (const dockerfile of ['deploy/Dockerfile', 'packages/cli/templates/common/Dockerfile.template'])
+  for (const dockerfile of ['deploy/Dockerfile', 'packages/cli-base/templates/common/Dockerfile.template'])
     expect(read(dockerfile)).toContain(`\nUSER ${runAsUser}:${runAsGroup}\nVOLUME /data\n`);
 });
 

@@ -13,7 +13,7 @@ import { needs } from '../support/needs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 
 const LONG_MS = 300_000;
-const GUIDE = 'packages/cli/templates/sqlite/README.md.template';
+const GUIDE = 'packages/typed/commands/templates/sqlite/README.md.template';
 let scratch, project, moved;
 const read = (file) => readFileSync(join(project.folder, file), 'utf8');
 

@@ -9,7 +9,9 @@ export const STORE = 2;
 /** The shop and the queue are in group 0. */
 export const STORE_GROUP = 1;
 
-const TEMPLATE = fileURLToPath(new URL('../../../packages/cli/templates/sqlite/src', import.meta.url));
+const TEMPLATE = fileURLToPath(
+  new URL('../../../packages/typed/commands/templates/sqlite/src', import.meta.url),
+);
 const SUFFIX = '.template';
 
 export const machinesIn = (folder: string): string => join(folder, 'src', 'machines.ts');

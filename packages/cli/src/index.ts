@@ -1,4 +1,4 @@
 /** The `gaios` command as a function, for tests and other programs. */
-export type { CliIo } from './io.ts';
-export { run } from './program.ts';
-export { CliError, exitCodes } from './failure.ts';
+import './typed-link.ts';
+
+export { CliError, exitCodes, run, type CliIo } from '@gaios/cli-base/internal';

@@ -1,13 +1,10 @@
 #!/usr/bin/env node
 /** Entry point of the `gaios` command. */
 
+import { enableTypeScript, exitCodes, loadCommands, processIo, run } from '@gaios/cli-base/internal';
 import { unquotedVariables } from '@gaios/sm-base/internal';
-import { loadCommands } from './commands.ts';
 import { enableCompileCache } from './compile-cache.ts';
-import { exitCodes } from './failure.ts';
-import { processIo } from './io.ts';
-import { enableTypeScript } from './module/typescript.ts';
-import { run } from './program.ts';
+import './typed-link.ts';
 
 // First, because process 1 of a container does not get a signal for which it has no handler.
 const io = processIo();

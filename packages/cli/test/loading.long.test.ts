@@ -9,9 +9,9 @@ import { afterAll, expect, test } from '@jest/globals';
 import { Command } from 'commander';
 import { buildSync } from 'esbuild';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
-import { commandNames, loadCommands } from '../src/commands.ts';
-import type { CliIo } from '../src/io.ts';
-import { RECIPE_IDS } from '../src/machine/report.ts';
+import { commandNames, loadCommands } from '../../cli-base/src/commands.ts';
+import type { CliIo } from '../../cli-base/src/io.ts';
+import { RECIPE_IDS } from '../../cli-base/src/machine/report.ts';
 import { GAIOS } from '@gaios/test-harness/server-process';
 import { gaios } from '@gaios/test-harness/command';
 
@@ -52,7 +52,10 @@ test.each(['status', 'ready', 'top', 'member', 'master', 'purge', 'call'])(
     expect(packagesLoadedBy(name, '--help')).toEqual([
       'backups',
       'cli',
+      'cli-base',
       'commander',
+      // Only the table of the typed commands.
+      'commands',
       'operations',
       'sm-base',
       // Only its encryption with a secret. `ws` would be in this list.
@@ -62,7 +65,7 @@ test.each(['status', 'ready', 'top', 'member', 'master', 'purge', 'call'])(
 
 test.each(['watch', 'map', 'queue', 'lock'])('gaios %s loads the client, and not the engine', (name) => {
   const loaded = packagesLoadedBy(name, '--help');
-  expect([loaded.includes('client'), loaded.includes('engine')]).toEqual([true, false]);
+  expect([loaded.includes('client-base'), loaded.includes('engine')]).toEqual([true, false]);
 });
 
 test('gaios drain loads only the placement besides', () => {
@@ -71,7 +74,9 @@ test('gaios drain loads only the placement besides', () => {
     'autopilot',
     'backups',
     'cli',
+    'cli-base',
     'commander',
+    'commands',
     'operations',
     'sm-base',
     'transport-ws',
@@ -123,7 +128,7 @@ test('a bundle contains YAML, although that is loaded late', () => {
 });
 
 test('each row of the table declares the command of its name', async () => {
-  for (const name of commandNames) {
+  for (const name of commandNames()) {
     const program = new Command();
     for (const register of await loadCommands([name])) register(program, { env: {} } as CliIo);
     expect(program.commands.map((each) => each.name())).toEqual([name]);
@@ -132,7 +137,7 @@ test('each row of the table declares the command of its name', async () => {
 
 test('the help and the suggestions know all commands', async () => {
   const { out } = await gaios(['--help']);
-  for (const name of commandNames) expect(out).toContain(`\n  ${name} `);
+  for (const name of commandNames()) expect(out).toContain(`\n  ${name} `);
   expect(out).toMatch(/\nDevelop and run:\n {2}init .*\nWatch a cluster:\n {2}status .*\nHelp:\n {2}help /s);
   expect(out).not.toMatch(/^Commands:|this machine/m);
   expect((await gaios(['stats'])).err).toContain('Did you mean status?');

@@ -88,3 +88,4 @@ export type {
   Skip,
   SwitchTrial,
 } from './protocol/typed-requests.ts';
+export { highestCost } from './protocol/highest-cost.ts';

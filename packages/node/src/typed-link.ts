@@ -8,6 +8,22 @@ import type { Plugin } from '@gaios/operations/internal';
 import { optIn } from '@gaios/recipes/opt-in/internal';
 import type { TypedCaller } from '@gaios/services/internal';
 
+// The methods of `Node` have these types in their signatures.
+export type {
+  AllGroupsHandle,
+  AllGroupsOptionsOf,
+  AnyMachine,
+  EffectResultOf,
+  EffectsOf,
+  Handle,
+  KeylessMachine,
+  KeylessOptionsOf,
+  MachineClass,
+  NodeHandleOptionsOf,
+  StrictClass,
+} from '@gaios/machine/caller';
+export type { MachineHandles };
+
 /** Every node has this, because `node.machine` is synchronous, and may call a machine that runs only on other nodes. */
 export const typedCaller: TypedCaller = { Handles: MachineHandles, optIn };
 

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { examineCheckpoint } from '../../../node/src/internal.ts';
 import { findCheckpoints, pathOf } from '@gaios/backups/restore/internal';
-import { folderSource } from '../../../cli/src/checkpoint/folder-source.ts';
+import { folderSource } from '../../../cli-base/src/checkpoint/folder-source.ts';
 import { openStore } from '@gaios/test-harness/checkpoint-folders';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';

@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { until } from '@gaios/test-harness/sockets';
-import { compareVersions } from '../../../cli/src/replay/compare.ts';
-import { withLogFolder } from '../../../cli/src/log/folder.ts';
-import { loadMachines } from '../../../cli/src/module/machines-module.ts';
+import { compareVersions } from '../../../cli-base/src/replay/compare.ts';
+import { withLogFolder } from '../../../cli-base/src/log/folder.ts';
+import { loadMachines } from '../../../cli-base/src/module/machines-module.ts';
 import { gaios } from '@gaios/test-harness/command';
 import {
   CALL,

@@ -19,7 +19,7 @@ export { KEY_BYTES } from './strict/idempotency.ts';
 export { featuresInForce } from './strict/features-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';
 export type { LoadRelease, Release, ReleasedClass, VoidSwitch } from './replica/releases.ts';
-export { highestCost, measureCost } from './strict/migration-cost.ts';
+export { measureCost } from './strict/migration-cost.ts';
 export type { ClassState, MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
 export { checksOrder } from './strict/user-state.ts';
 export { NO_OBSERVER, type HandlerKind, type Operation } from './replica/rules.ts';

@@ -6,10 +6,10 @@
 import { tmpdir } from 'node:os';
 import { whyLosesData, type LoadRelease, type Release } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
+import { CLIENT_HOOKS, exportsOf } from '@gaios/sm-base/internal';
 import { buildRelease, isSource, type BuildOptions } from './build.ts';
 import { changedBuiltIns, watchBuiltIns } from './globals/built-ins.ts';
 import { MOVE } from './classes.ts';
-import { exportsOf, HOOKS } from './exports.ts';
 import { findingsOf } from './loader.ts';
 import { notesOf, withNotes } from './notes.ts';
 import { describeRelease, packRelease, unpackRelease } from './pack.ts';
@@ -97,7 +97,7 @@ const withoutHooks = (release: LabelledRelease): LabelledRelease => {
     new GaiosError('INVALID_RELEASE', printable(`${placeOf(name)}: ${why}. ${MOVE}`));
   const { named } = exportsOf(exports, refusal);
   const name =
-    HOOKS.find((each) => named[each] !== undefined) ??
+    CLIENT_HOOKS.find((each) => named[each] !== undefined) ??
     (['start', 'stateMachines'] as const).find((each) => typeof named[each] === 'function') ??
     (Array.isArray(named.performers) ? 'performers' : undefined);
   if (name !== undefined) throw refusal(`\`${name}\` belongs to the process, not to a release`, name);

@@ -21,15 +21,3 @@ const usage = (): Readonly<Record<'atMs' | 'peak' | 'rss' | 'heapUsed', number>>
   peak: 1024 * process.resourceUsage().maxRSS,
   ...process.memoryUsage(),
 });
-
-/** The longest time and the most memory. Undefined if nothing was measured. */
-export const highestCost = (
-  all: readonly { readonly cost?: MigrationCost | undefined }[],
-): MigrationCost | undefined => {
-  const costs = all.flatMap(({ cost }) => cost ?? []);
-  if (costs.length === 0) return undefined;
-  return costs.reduce((a, b) => ({
-    durationMs: Math.max(a.durationMs, b.durationMs),
-    memoryBytes: Math.max(a.memoryBytes, b.memoryBytes),
-  }));
-};

@@ -36,6 +36,7 @@ const properties = (): Map<string, unknown> => {
 };
 
 // Taken at the import, since the module of a server may import the machines, and so apply their changes, before a node starts.
+// So `gaios serve` imports this file before that module.
 // `gaios/engine` imports this file only when a node starts, so it misses the changes that were made until then.
 const original = properties();
 // No prototype of JavaScript has an enumerable property, so such a property was assigned even earlier.

@@ -4,8 +4,7 @@
  */
 
 import { encodeState } from '@gaios/codec';
-import type { MachineTarget } from '@gaios/handles/internal';
-import { highestCost } from '@gaios/machine/internal';
+import { highestCost, type MachineTarget } from '@gaios/handles/internal';
 import type { ServedGroup } from '@gaios/engine/internal';
 import {
   type ReleaseWait,

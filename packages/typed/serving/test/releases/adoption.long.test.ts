@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from '@jest/globals';
 import { advised } from '../../../../../test/advice/list.ts';
-import { machineLines, machinesOf } from '../../../../cli/src/machine/report.ts';
+import { machineLines, machinesOf } from '../../../../cli-base/src/machine/report.ts';
 import type { StateMachine } from '@gaios/sm-base';
 import { ReleaseRegistry } from '../../../../services/src/releases/registry.ts';
 import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
