@@ -27,7 +27,7 @@ export type NodeHandleOptionsOf<_Class> = [];
 export type KeylessOptionsOf<_Class, _Where> = [];
 export type AllGroupsOptionsOf<_Class, _Where> = [];
 export type EffectsOf<_M> = Record<string, never>;
-export type EffectResultOf<_M, _Name> = never;
+export type EffectResultOf<_Effect> = never;
 export type MachineHandles = Handles & Record<'machine' | 'allGroups', (...given: unknown[]) => never>;`;
 
 const NO_LINK = `
@@ -63,8 +63,8 @@ beforeAll(() => {
   // These entries of `gaios` export typed machines.
   for (const entry of ['index', 'internal', 'migrate']) rmSync(join(copy, `packages/node/src/${entry}.ts`));
   writeFileSync(join(copy, 'packages/node/src/typed-link.ts'), NO_LINK);
-  writeFileSync(join(copy, 'packages/cli/src/typed-link.ts'), 'export {};');
-  run(['node_modules/typescript/bin/tsc', '-b', 'packages/cli', ...EXAMPLES]);
+  writeFileSync(join(copy, 'packages/cli/src/typed-link.ts'), 'export const plugIn = (): void => {};');
+  run(['node_modules/typescript/bin/tsc', '-b', 'packages/cli', ...EXAMPLES], { stdio: 'inherit' });
 }, BUILD_MS);
 
 afterEach(() => ServerProcess.killAll());
@@ -95,7 +95,7 @@ test('gaios serve runs the store, which serves its client from a thread', async 
   writeFileSync(tokenFile, TOKEN, { mode: 0o600 });
   const flags = `--node-id 1 --nodes 1=127.0.0.1:${port} --clients-address ${clientAddress}`.split(' ');
   const paths = ['--data-dir', join(copy, 'store-data'), '--clients-token-file', tokenFile];
-  await new ServerProcess([process.execPath, GAIOS, 'serve', module, ...flags, ...paths]).prints('"started"');
+  await new ServerProcess([process.execPath, GAIOS, 'serve', module, ...flags, ...paths]).prints('node runs');
   const env = { GAIOS_CLIENTS: clientAddress, GAIOS_TOKEN: TOKEN };
   const call = (...words: string[]): unknown =>
     JSON.parse(run(['examples/store/dist/client.js', ...words], { env }));

@@ -83,7 +83,7 @@ const OF_MACHINES = /^(MachineReplica|Definition|\w+Machine|Locks|Queue|Replicat
 const typedFilesIn = (files: readonly string[]): string[] => files.filter((file) => file.startsWith(TYPED));
 
 const typedPackagesIn = (files: readonly string[]): string[] =>
-  [...new Set(typedFilesIn(files).map((file) => file.slice(TYPED.length).split('/')[0]!))].toSorted();
+  [...new Set(typedFilesIn(files).map((file) => file.slice(TYPED.length).split('/')[0]))].toSorted();
 
 /** CI bundles the build, so the code says more than the names of the files. */
 const typedCodeIn = (files: readonly string[]): string =>
@@ -93,7 +93,7 @@ const typedCodeIn = (files: readonly string[]): string =>
 
 const typedClassesIn = (files: readonly string[]): string[] =>
   [...typedCodeIn(files).matchAll(/\bclass (?!extends)(\w+)|\b(\w+) = class\b/g)].map(
-    ([, declared, assigned]) => declared ?? assigned!,
+    ([, declared, assigned]) => declared ?? assigned,
   );
 
 test('a node with only StateMachines loads of packages/typed just the handles, and no optional library', async () => {

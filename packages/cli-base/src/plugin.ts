@@ -36,7 +36,7 @@ export interface AddedCommand {
 
 interface Plugged {
   plugin?: CommandPlugin;
-  /** The module that has set `plugin`. The process in which `gaios dev` runs its nodes imports that module, too. */
+  /** The module whose export `plugIn` has set `plugin`. The process in which `gaios dev` runs its nodes calls that, too. */
   url?: string;
   /** Is set once `loadHooks` has resolved. */
   hooks?: TypedHooks;

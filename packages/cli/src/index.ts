@@ -1,4 +1,6 @@
 /** The `gaios` command as a function, for tests and other programs. */
-import './typed-link.ts';
+import { plugIn } from './typed-link.ts';
+
+plugIn();
 
 export { CliError, exitCodes, run, type CliIo } from '@gaios/cli-base/internal';

@@ -4,7 +4,7 @@
 import { enableTypeScript, exitCodes, loadCommands, processIo, run } from '@gaios/cli-base/internal';
 import { unquotedVariables } from '@gaios/sm-base/internal';
 import { enableCompileCache } from './compile-cache.ts';
-import './typed-link.ts';
+import { plugIn } from './typed-link.ts';
 
 // First, because process 1 of a container does not get a signal for which it has no handler.
 const io = processIo();
@@ -12,6 +12,7 @@ const io = processIo();
 Object.assign(process.env, unquotedVariables(process.env));
 
 enableCompileCache(process.env);
+plugIn();
 
 const argv = process.argv.slice(2);
 // The hooks for the user's modules would slow down the loading of Gaios itself.

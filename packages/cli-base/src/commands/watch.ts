@@ -75,7 +75,7 @@ export const registerWatch: Register = (parent, io) => {
             // The handle of a StateMachine has no `watch`. Through the other handle, the node says why it has no events.
             ((hasSlots && watched.isView) || client.machine === undefined
               ? client.stateMachine(smId, where)
-              : client.machine(smId, where)) as unknown as Watchable,
+              : client.machine(smId, where)) as Watchable,
           flags,
           io,
           (handle) => follow(handle, watched, flags, io),

@@ -21,7 +21,7 @@ export class Generation {
   #isStopping = false;
 
   constructor(settings: DevSettings) {
-    const args = [JSON.stringify(settings), ...(plugged.url === undefined ? [] : [plugged.url])];
+    const args = [JSON.stringify({ ...settings, pluginUrl: plugged.url } satisfies DevSettings)];
     const child = (this.#child = fork(NODES, args, withoutInspectFlags()));
     const next = <K extends Report['kind']>(kind: K): Promise<Extract<Report, { kind: K }>> =>
       new Promise((resolve) => {

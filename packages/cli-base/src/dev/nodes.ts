@@ -75,11 +75,9 @@ const traceImports = (): (() => Record<string, string>) => {
 };
 
 /** Loads and checks the user's module. Returns undefined if the module cannot be served. */
-const load = async (
-  { path }: DevSettings,
-  pluginUrl: string | undefined,
-): Promise<MachinesModule | undefined> => {
-  if (pluginUrl !== undefined) await import(pluginUrl);
+const load = async (settings: DevSettings): Promise<MachinesModule | undefined> => {
+  const { path } = settings;
+  if (settings.pluginUrl !== undefined) ((await import(settings.pluginUrl)) as { plugIn(): void }).plugIn();
   // Gaios is loaded whole before the imports are traced, so that its own files are not watched.
   await loadHooks();
   await enableTypeScript(path === undefined ? [] : [path]);
@@ -132,7 +130,7 @@ const runAll = async (
   for (const end of await ends) if (end.status === 'rejected') throw end.reason;
 };
 
-const main = async (settings: DevSettings, pluginUrl: string | undefined): Promise<void> => {
+const main = async (settings: DevSettings): Promise<void> => {
   const { folder, nodes, args, inspector } = settings;
   if (!settings.isReload) openInspector(inspector);
   const stop = new AbortController();
@@ -150,7 +148,7 @@ const main = async (settings: DevSettings, pluginUrl: string | undefined): Promi
     });
   });
   process.on('disconnect', () => stop.abort());
-  const module = await Promise.race([load(settings, pluginUrl), whenAborted(stop.signal)]);
+  const module = await Promise.race([load(settings), whenAborted(stop.signal)]);
   if (module === undefined || !(await isStarted)) return;
   openInspector(inspector);
   if (inspector !== undefined) leaveOutPauses(systemClock);
@@ -196,7 +194,7 @@ const main = async (settings: DevSettings, pluginUrl: string | undefined): Promi
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => {});
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 Error.stackTraceLimit = FRAMES_MAX;
-await main(JSON.parse(process.argv[2] ?? '') as DevSettings, process.argv[3]).catch((error: unknown) =>
+await main(JSON.parse(process.argv[2] ?? '') as DevSettings).catch((error: unknown) =>
   report({ kind: 'failed', failure: failureOf(error) }),
 );
 // Otherwise the process would wait for the debugger to detach.

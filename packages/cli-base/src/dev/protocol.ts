@@ -5,6 +5,8 @@ import type { DevNode } from './cluster.ts';
 import type { InspectorSettings } from './inspector.ts';
 
 export interface DevSettings {
+  /** The module whose export `plugIn` plugs typed machines into the command. */
+  readonly pluginUrl?: string | undefined;
   /** The path of the module, as the user gave it. Absent for the recipes. */
   readonly path?: string | undefined;
   readonly folder: string;

@@ -9,7 +9,7 @@ import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { SnapshotStateMachine, StrictMachine, unchecked, type StateMachine } from 'gaios';
 import { withReplay } from '@gaios/backups/restore/internal';
 import { typedReplay } from '@gaios/plugin/replay/internal';
-import '../../../cli/src/typed-link.ts';
+import { plugIn } from '../../../cli/src/typed-link.ts';
 import { carryOver } from '../../src/dev/carry-over.ts';
 import { withFolderOrBackup } from '../../src/log/folder.ts';
 import { stateOf } from '../../src/log/inspect.ts';
@@ -22,7 +22,8 @@ type Class = new (options: { directory: string }) => StateMachine;
 
 const { signal } = new AbortController();
 
-// The command gets these from `loadMachines`.
+// `loadMachines` would load the hooks, but this test makes its modules itself.
+plugIn();
 await loadHooks();
 
 const moduleOf = (Class: Class) =>
