@@ -337,7 +337,7 @@ importers:
         version: link:../packages/storage-sqlite
       '@gaios/testkit':
         specifier: workspace:*
-        version: link:../packages/testkit
+        version: link:../packages/typed/testkit
       '@gaios/transport-ws':
         specifier: workspace:*
         version: link:../packages/transport-ws
@@ -443,7 +443,7 @@ importers:
         version: link:../../packages/typed/sm-sqlite
       '@gaios/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/typed/testkit
       '@types/redis-parser':
         specifier: 3.0.3
         version: 3.0.3
@@ -978,24 +978,12 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
     devDependencies:
-      '@readme/openapi-parser':
-        specifier: ^10.0.0
-        version: 10.0.0(openapi-types@12.1.3)
       '@valibot/to-json-schema':
         specifier: ^1.8.1
         version: 1.8.1(valibot@1.6.0(typescript@6.0.3))
       arktype:
         specifier: ^3.0.7
         version: 3.0.7
-      openapi-fetch:
-        specifier: ^0.17.0
-        version: 0.17.0
-      openapi-typescript:
-        specifier: ^7.13.0
-        version: 7.13.0(typescript@6.0.3)
-      typescript:
-        specifier: 6.0.3
-        version: 6.0.3
       valibot:
         specifier: ^1.6.0
         version: 1.6.0(typescript@6.0.3)
@@ -1059,15 +1047,12 @@ importers:
 
   packages/testkit:
     dependencies:
-      '@gaios/client':
+      '@gaios/client-base':
         specifier: workspace:*
-        version: link:../typed/client
+        version: link:../client-base
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
-      '@gaios/config-sm':
-        specifier: workspace:*
-        version: link:../config-sm
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
@@ -1077,24 +1062,15 @@ importers:
       '@gaios/handles':
         specifier: workspace:*
         version: link:../handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../typed/machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../master
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
-      '@gaios/releases':
-        specifier: workspace:*
-        version: link:../typed/releases
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
-      '@gaios/serving':
-        specifier: workspace:*
-        version: link:../typed/serving
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -1110,10 +1086,6 @@ importers:
       gaios:
         specifier: workspace:*
         version: link:../node
-    devDependencies:
-      zod:
-        specifier: ^4.6.7
-        version: 4.6.7
 
   packages/threads:
     dependencies:
@@ -1328,6 +1300,30 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../releases
+      '@readme/openapi-parser':
+        specifier: ^10.0.0
+        version: 10.0.0(openapi-types@12.1.3)
+      '@valibot/to-json-schema':
+        specifier: ^1.8.1
+        version: 1.8.1(valibot@1.6.0(typescript@6.0.3))
+      arktype:
+        specifier: ^3.0.7
+        version: 3.0.7
+      openapi-fetch:
+        specifier: ^0.17.0
+        version: 0.17.0
+      openapi-typescript:
+        specifier: ^7.13.0
+        version: 7.13.0(typescript@6.0.3)
+      typescript:
+        specifier: 6.0.3
+        version: 6.0.3
+      valibot:
+        specifier: ^1.6.0
+        version: 1.6.0(typescript@6.0.3)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
       zod:
         specifier: ^4.6.7
         version: 4.6.7
@@ -1359,6 +1355,95 @@ importers:
       drizzle-orm:
         specifier: 0.45.4
         version: 0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@scripts+better-sqlite3)(kysely@0.28.21)
+
+  packages/typed/testkit:
+    dependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../client
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/releases':
+        specifier: workspace:*
+        version: link:../releases
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../serving
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+      '@gaios/testkit-base':
+        specifier: workspace:*
+        version: link:../../testkit
+      gaios:
+        specifier: workspace:*
+        version: link:../../node
+    devDependencies:
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
+  packages/typed/verify:
+    dependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../client
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../../codec
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../../core
+      '@gaios/handles':
+        specifier: workspace:*
+        version: link:../../handles
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../recipes
+      '@gaios/releases':
+        specifier: workspace:*
+        version: link:../releases
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../../services
+      '@gaios/serving':
+        specifier: workspace:*
+        version: link:../serving
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../sm-base
+      '@gaios/sm-sqlite':
+        specifier: workspace:*
+        version: link:../sm-sqlite
+      '@gaios/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@gaios/testkit-base':
+        specifier: workspace:*
+        version: link:../../testkit
+      '@gaios/verify':
+        specifier: workspace:*
+        version: link:../../../verify
+      gaios:
+        specifier: workspace:*
+        version: link:../../node
+    devDependencies:
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
 
   proto:
     dependencies:
@@ -1437,7 +1522,7 @@ importers:
         version: link:../../packages/storage-sqlite
       '@gaios/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/typed/testkit
       gaios:
         specifier: workspace:*
         version: link:../../packages/node
@@ -1447,27 +1532,30 @@ importers:
 
   verify:
     dependencies:
+      '@gaios/backups':
+        specifier: workspace:*
+        version: link:../packages/backups
       '@gaios/cli':
         specifier: workspace:*
         version: link:../packages/cli
       '@gaios/client':
         specifier: workspace:*
         version: link:../packages/typed/client
-      '@gaios/codec':
+      '@gaios/client-base':
         specifier: workspace:*
-        version: link:../packages/codec
+        version: link:../packages/client-base
       '@gaios/config-sm':
         specifier: workspace:*
         version: link:../packages/config-sm
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../packages/engine
       '@gaios/handles':
         specifier: workspace:*
         version: link:../packages/handles
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../packages/typed/machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../packages/master
@@ -1477,33 +1565,51 @@ importers:
       '@gaios/recipes':
         specifier: workspace:*
         version: link:../packages/typed/recipes
-      '@gaios/releases':
-        specifier: workspace:*
-        version: link:../packages/typed/releases
       '@gaios/services':
         specifier: workspace:*
         version: link:../packages/services
-      '@gaios/serving':
-        specifier: workspace:*
-        version: link:../packages/typed/serving
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../packages/sm-base
       '@gaios/sm-sqlite':
         specifier: workspace:*
         version: link:../packages/typed/sm-sqlite
+      '@gaios/sm-sqlite-base':
+        specifier: workspace:*
+        version: link:../packages/sm-sqlite-base
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../packages/storage-sqlite
       '@gaios/testkit':
         specifier: workspace:*
+        version: link:../packages/typed/testkit
+      '@gaios/testkit-base':
+        specifier: workspace:*
         version: link:../packages/testkit
+      '@gaios/threads':
+        specifier: workspace:*
+        version: link:../packages/threads
       gaios:
         specifier: workspace:*
         version: link:../packages/node
       zod:
         specifier: ^4.6.7
         version: 4.6.7
+
+  verify/runners:
+    dependencies:
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@gaios/testkit':
+        specifier: workspace:*
+        version: link:../../packages/typed/testkit
+      '@gaios/typed-verify':
+        specifier: workspace:*
+        version: link:../../packages/typed/verify
+      '@gaios/verify':
+        specifier: workspace:*
+        version: link:..
 
 packages:
 

@@ -5,6 +5,7 @@ packages:
   - examples/*
   - bench
   - verify
+  - verify/runners
   - scripts/better-sqlite3
   - test/harness
 
@@ -35,7 +36,7 @@ overrides:
   '@types/node': ^20.19.43
   better-sqlite3: link:scripts/better-sqlite3
 
-# openapi-typescript needs the compiler's JavaScript API, which TypeScript 7 does not have. So `packages/services` has
+# openapi-typescript needs the compiler's JavaScript API, which TypeScript 7 does not have. So `packages/typed/serving` has
 # TypeScript 6 for its tests. rolldown-plugin-dts only joins declarations here, for which it loads no compiler.
 peerDependencyRules:
   allowedVersions:

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const SEEDS = 12;
-const main = fileURLToPath(new URL('../verify/dist/search/main.js', import.meta.url));
+const main = fileURLToPath(new URL('../verify/runners/dist/search/main.js', import.meta.url));
 const versions = process.argv.slice(2);
 
 /** One line per seed, with its hash. */

@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { buildRelease } from '../packages/typed/releases/src/build.ts';
 import { unpackRelease } from '../packages/typed/releases/src/pack.ts';
-import { TestCluster } from '../packages/testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 import { codeBlocks, root } from './install/project.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-drizzle-guide-'));

@@ -25,8 +25,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** In the workspace, these entries of `gaios` are packages of their own. */
 const ENTRIES = {
   'gaios/client': 'typed/client/dist/index.js',
-  'gaios/testkit': 'testkit/dist/index.js',
-  'gaios/testkit/sim': 'testkit/dist/sim/index.js',
+  'gaios/testkit': 'typed/testkit/dist/index.js',
+  'gaios/testkit/sim': 'typed/testkit/dist/sim/index.js',
 };
 
 const save = (change = (text) => text): string[] => {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { TestCluster } from '../packages/testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 import { codeBlocks, root } from './install/project.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-sqlite-guide-'));

@@ -20,8 +20,11 @@ describe('ARCHITECTURE.md', () => {
   const read = (path: string): string => (existsSync(root + path) ? readFileSync(root + path, 'utf8') : '');
   const page = read('ARCHITECTURE.md');
   const table = page.slice(page.indexOf('\n## Packages'), page.indexOf('\n## Folders'));
-  const order = [...table.matchAll(/^\| `([\w-]+)`/gm)].map(([, name]) => name);
-  const placeOf = (folder: string): number => order.indexOf(posix.basename(folder));
+  const order = [...table.matchAll(/^\| `([\w/-]+)`/gm)].map(([, name]) => name);
+  /** Where two packages have folders of one name, the page names one of them with its parent, as in `typed/testkit`. */
+  const nameOf = (folder: string): string =>
+    order.find((name) => name.includes('/') && `/${folder}`.endsWith(`/${name}`)) ?? posix.basename(folder);
+  const placeOf = (folder: string): number => order.indexOf(nameOf(folder));
 
   test('lists each package after those that it imports', () => {
     const packages = Object.keys(layers).filter((folder) => !folder.startsWith('examples/'));
@@ -40,7 +43,7 @@ describe('ARCHITECTURE.md', () => {
     );
     const unnamed = [...new Set(folders)].filter((folder) => {
       const [owner = ''] = folder.split('/src/');
-      const name = posix.basename(owner);
+      const name = nameOf(owner);
       const entry = new RegExp(`^(- \\*\\*|\\| in )\`${name}\`.*(\\n[ |].*)*`, 'm').exec(page)?.[0] ?? '';
       return !(entry + read(`${owner}/README.md`)).includes(`${posix.basename(folder)}/\``);
     });

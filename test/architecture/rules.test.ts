@@ -45,6 +45,7 @@ const SHORT = 'a call that may do less than it was asked is checked';
 const FOLDER_CYCLES = 'folders form no cycle';
 const PACKAGE_CYCLES = 'packages form no cycle';
 const UNTYPED = 'only gaios and its tools import from packages/typed';
+const UNTYPED_TESTS = 'the testkit and verify reach no typed machines, not even through gaios';
 const CODES = 'an error code is raised only in its layer, or above';
 
 /** Pairs of a file of the engine and a file that it imports. */
@@ -66,6 +67,11 @@ const broken: readonly (readonly [string, Sources])[] = [
   [UNTYPED, { 'packages/node/src/node.ts': TYPED_VALUE }],
   [UNTYPED, { 'packages/node/src/assembly.ts': TYPED_TYPE }],
   [UNTYPED, { 'examples/kv/src/x.ts': TYPED_VALUE }],
+  [UNTYPED, { 'packages/testkit/src/x.ts': TYPED_TYPE }],
+  [UNTYPED_TESTS, { 'packages/testkit/src/x.ts': `import type { Node } from 'gaios';` }],
+  [UNTYPED_TESTS, { 'verify/src/x.ts': `import { x } from 'gaios/internal';` }],
+  [UNTYPED_TESTS, { 'verify/src/link/x.ts': TYPED_TYPE }],
+  [UNTYPED_TESTS, { 'verify/src/x.ts': `import { x } from '@gaios/typed-verify/probes';` }],
   [
     UNTYPED,
     {
@@ -171,6 +177,14 @@ const kept: readonly (readonly [string, Sources])[] = [
     },
   ],
   [FOLDER_CYCLES, importing(['a/x.ts', '../b/x.ts'], ['a/y.ts', './deep/x.ts'], ['a/deep/y.ts', '../x.ts'])],
+  [
+    UNTYPED_TESTS,
+    {
+      'verify/src/x.ts': `import { Node } from 'gaios/engine';`,
+      'verify/src/link/typed-link.ts': TYPED_VALUE,
+      'verify/runners/src/x.ts': TYPED_VALUE,
+    },
+  ],
   [PACKAGE_CYCLES, RAISES_LATE],
   [CODES, { ...codeIn('sm-base'), ...RAISES_LATE }],
   [CODES, { ...codeIn('backups'), ...runtime(`if (error.code === 'LATE') retry();`) }],

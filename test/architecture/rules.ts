@@ -52,6 +52,14 @@ const WITH_TYPED = [
   '@gaios/serving',
 ];
 
+const TESTKIT_BASE = [
+  '@gaios/testkit-base',
+  '@gaios/testkit-base/cluster/internal',
+  '@gaios/testkit-base/util/internal',
+];
+
+const TESTKIT = ['@gaios/testkit', '@gaios/testkit/cluster', '@gaios/testkit/sim'];
+
 /** Every folder with a package, and the packages that it may import. Imports only point downwards. */
 export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-base': pure('@gaios/sm-base'),
@@ -197,15 +205,23 @@ export const layers: Readonly<Record<string, Layer>> = {
   ),
   // The simulator corrupts frames, so it frames payloads as production does.
   'packages/testkit': impure(
-    '@gaios/testkit',
+    '@gaios/testkit-base',
     '@gaios/engine',
     '@gaios/sm-keyed',
     '@gaios/threads',
     '@gaios/services',
-    ...WITH_TYPED,
-    '@gaios/plugin',
-    '@gaios/client',
+    ...BELOW_RUNTIME,
+    '@gaios/client-base',
+    '@gaios/client-base/node/internal',
     '@gaios/transport-ws',
+    'gaios/engine',
+    'gaios/node/internal',
+  ),
+  'packages/typed/testkit': impure(
+    '@gaios/testkit',
+    ...TESTKIT_BASE,
+    ...WITH_TYPED,
+    '@gaios/client',
     'gaios',
     'gaios/internal',
   ),
@@ -239,22 +255,47 @@ export const layers: Readonly<Record<string, Layer>> = {
   'examples/kv': impure('kv', '@gaios/sm-sqlite-base', 'gaios/engine'),
   'examples/store': impure('store', 'gaios/engine', '@gaios/client-base'),
   'examples/web': impure('web', 'gaios', '@gaios/recipes'),
+  // It lies within the folder `verify`, so it must come first.
+  'verify/runners': impure(
+    '@gaios/verify-runners',
+    '@gaios/core',
+    '@gaios/testkit',
+    '@gaios/testkit/sim',
+    '@gaios/verify/*',
+    '@gaios/typed-verify/*',
+  ),
   verify: impure(
     '@gaios/verify',
+    ...BELOW_RUNTIME,
+    ...TESTKIT_BASE,
+    '@gaios/engine',
+    '@gaios/threads',
     '@gaios/services',
+    '@gaios/backups',
+    '@gaios/client-base',
+    '@gaios/storage-sqlite',
+    '@gaios/sm-sqlite-base',
+    '@gaios/cli',
+    'gaios/engine',
+    'gaios/node/internal',
+    // Only its link to typed machines may import the rest.
+    ...TESTKIT,
+    'gaios',
+    '@gaios/client',
+    '@gaios/recipes',
+    '@gaios/sm-sqlite',
+  ),
+  'packages/typed/verify': impure(
+    '@gaios/typed-verify',
+    '@gaios/verify/*',
     ...WITH_TYPED,
-    '@gaios/plugin',
+    ...TESTKIT_BASE,
+    ...TESTKIT,
+    '@gaios/services',
     'gaios',
     'gaios/internal',
     'gaios/migrate',
-    '@gaios/cli',
-    '@gaios/storage-sqlite',
-    '@gaios/sm-sqlite-base',
     '@gaios/sm-sqlite',
-    '@gaios/testkit',
-    '@gaios/testkit/cluster',
-    '@gaios/testkit/sim',
-    '@gaios/testkit/internal',
     '@gaios/client',
     '@gaios/recipes',
   ),
@@ -308,7 +349,7 @@ const COMPUTED_IMPORTS = new Set([
 ]);
 
 /** Tools of the workspace, by the file that may import them. These files are not published. */
-const TOOLS: Readonly<Record<string, string>> = { 'verify/src/hunt/bundle.ts': 'esbuild' };
+const TOOLS: Readonly<Record<string, string>> = { 'verify/runners/src/hunt/bundle.ts': 'esbuild' };
 
 const isRelative = (specifier: string): boolean => specifier.startsWith('.');
 const resolve = (file: SourceFile, specifier: string): string =>
@@ -322,9 +363,10 @@ export const everyFolderIsKnown: Rule = ({ files }) =>
     .filter(({ path }) => layers[folderOf(path)] === undefined)
     .map(({ path }) => `${path}: its package has no row in the table of layers`);
 
-/** Whoever may import a package may also import its `internal` entry. */
+/** Whoever may import a package may also import its `internal` entry. `/*` stands for all entries of a package. */
 const allows = (layer: Layer | undefined, specifier: string): boolean =>
   layer?.mayImport.includes(specifier.replace(/^(@gaios\/[^/]+)\/internal$/, '$1')) === true ||
+  layer?.mayImport.includes(`${packageOf(specifier)}/*`) === true ||
   layer?.mayImport.includes(specifier) === true;
 
 export const importsPointDownwards: Rule = ({ files }) =>
@@ -509,8 +551,8 @@ const isTyped = (path: string | undefined): boolean => path?.startsWith('package
 const ASSEMBLING = /^packages\/node\/src\/(index|internal|migrate|typed-link)\.ts$/;
 /** The methods of `Node` have the types of typed handles in their signatures. */
 const NAMING_TYPES = 'packages/node/src/node.ts';
-/** The command and the testkit serve both kinds of machine, and sit above `gaios`. No node needs them. */
-const ABOVE_BOTH = /^packages\/(cli|testkit)\//;
+/** The command serves both kinds of machine, and sits above `gaios`. No node needs it. */
+const ABOVE_BOTH = /^packages\/cli\//;
 /** The product, and the examples that must run without typed machines. */
 const BORDERED = /^(packages|proto|examples\/(echo|election|kv|store))\//;
 
@@ -525,6 +567,23 @@ export const typedMachinesStayInTheirFolder: Rule = ({ files }) =>
           ({ specifier, typeOnly }) => isTyped(ownerOf(specifier)) && !(typeOnly && path === NAMING_TYPES),
         )
         .map(({ specifier }) => `${path} imports ${specifier}, which is in packages/typed`),
+    );
+
+/** The package that assembles the searches of both halves, and the one link from the engine's half. */
+const ASSEMBLING_SEARCHES = /^verify\/(runners\/|src\/link\/typed-link\.ts$)/;
+/** The entries of `gaios` that export or load typed machines. */
+const TYPED_ENTRIES = ['gaios', 'gaios/internal', 'gaios/migrate'];
+
+/** These two packages sit above `gaios`, so they could also reach typed machines through its entries. */
+export const testsOfTheEngineNeedNoTypedMachines: Rule = ({ files }) =>
+  files
+    .filter(({ path }) => /^(packages\/testkit|verify)\//.test(path) && !ASSEMBLING_SEARCHES.test(path))
+    .flatMap(({ path, imports }) =>
+      imports
+        .filter(({ specifier }) =>
+          packageOf(specifier) === 'gaios' ? TYPED_ENTRIES.includes(specifier) : isTyped(ownerOf(specifier)),
+        )
+        .map(({ specifier }) => `${path} imports ${specifier}, which has typed machines`),
     );
 
 /** A package raises its own codes and those of the packages below it. It may react to any, since they come over the wire. */
@@ -665,6 +724,8 @@ export const rules: Readonly<Record<string, Rule>> = {
   'folders form no cycle': noFolderCycles,
   'packages form no cycle': noPackageCycles,
   'only gaios and its tools import from packages/typed': typedMachinesStayInTheirFolder,
+  'the testkit and verify reach no typed machines, not even through gaios':
+    testsOfTheEngineNeedNoTypedMachines,
   'an error code is raised only in its layer, or above': codesAreRaisedInTheirLayer,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,
   'exports are listed by name': exportsAreListed,

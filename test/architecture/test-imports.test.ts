@@ -11,11 +11,10 @@ const EXCEPTIONS = [
   'packages/core/test/support.ts',
   'packages/typed/releases/test/project.ts',
   'packages/typed/serving/test/releases/fleet.ts',
-  'packages/typed/sm-sqlite/test/support/each-option.ts',
-  'packages/typed/sm-sqlite/test/support/numbers.ts',
   'packages/typed/sm-sqlite/test/support/released-log.ts',
   'packages/typed/sm-sqlite/test/support/strict-log.ts',
-  'packages/services/test/clients/users.ts',
+  'packages/sm-sqlite-base/test/support/each-option.ts',
+  'packages/sm-sqlite-base/test/support/numbers.ts',
   'packages/transport-ws/test/support.ts',
 ];
 

@@ -17,6 +17,7 @@ export const packageFolders = (): string[] =>
     'proto',
     'bench',
     'verify',
+    'verify/runners',
   ].filter((folder) => existsSync(`${root}${folder}/package.json`));
 
 const sourcesOf = (folder: string): SourceFile[] =>

@@ -1,9 +1,9 @@
 /** Every planted bug still fits the sources that it quotes. verify/test/planted.long.test.ts also type-checks the bugs. */
 
 import { expect, test } from '@jest/globals';
-import { modelMutations } from '../../verify/src/cli/model-bugs.ts';
-import { misquotes, outdated, OUTDATED_ADVICE } from '../../verify/src/hunt/quotes.ts';
-import { bugNames, withoutAssertions } from '../../verify/src/planted/bugs.ts';
+import { modelMutations } from '../../verify/runners/src/cli/model-bugs.ts';
+import { misquotes, outdated, OUTDATED_ADVICE } from '../../verify/runners/src/hunt/quotes.ts';
+import { bugNames, withoutAssertions } from '../../verify/runners/src/lists/bugs.ts';
 
 test(`every planted bug fits its source. If not: ${OUTDATED_ADVICE}`, () => {
   expect(outdated(bugNames)).toEqual([]);

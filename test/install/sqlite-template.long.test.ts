@@ -29,7 +29,7 @@ beforeAll(async () => {
   cpSync(join(root, 'package.json'), join(modules, 'gaios/package.json'));
   mkdirSync(join(modules, '.bin'));
   symlinkSync('../gaios/dist/bin.js', join(modules, '.bin/gaios'));
-  symlinkSync(join(root, 'packages/testkit/node_modules/zod'), join(modules, 'zod'));
+  symlinkSync(join(root, 'packages/typed/testkit/node_modules/zod'), join(modules, 'zod'));
   moved = await freePorts();
   for (const file of ['src/page.html', 'src/page.ts', 'src/client.ts', 'src/server.ts'])
     project.write(file, moved(read(file)));

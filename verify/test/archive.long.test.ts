@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import type { WorkloadReport } from '../src/harness/run.ts';
-import { workloads } from '../src/search/workloads.ts';
+import { workloads } from '../runners/src/lists/workloads.ts';
 
 const SEEDS_MAX = 20;
 

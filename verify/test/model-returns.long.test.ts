@@ -5,9 +5,9 @@ import * as core from '@gaios/core';
 import { checkModel } from '../src/model/model.ts';
 import { changeScenario, type ChangeName } from '../src/model/scenarios.ts';
 import type { Core } from '../src/model/setup.ts';
-import { plantedBugs } from '../src/planted/bugs.ts';
+import { plantedBugs } from '../runners/src/lists/bugs.ts';
 import { loadCore } from '../src/mutation/loader.ts';
-import { ProbeProcess } from '../src/hunt/probe-process.ts';
+import { ProbeProcess } from '../runners/src/hunt/probe-process.ts';
 
 const LONG_MS = 240_000;
 const limits = {

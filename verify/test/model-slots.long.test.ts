@@ -7,7 +7,7 @@ import { expect, test } from '@jest/globals';
 import type { SlotModelBug } from '../src/slots/model.ts';
 import type { SlotScenarioName } from '../src/slots/model-search.ts';
 
-const program = fileURLToPath(new URL('../dist/cli/model.js', import.meta.url));
+const program = fileURLToPath(new URL('../runners/dist/cli/model.js', import.meta.url));
 const search = (...flags: string[]) => promisify(execFile)(process.execPath, [program, '--slots', ...flags]);
 
 test.each(['one-move', 'there-and-back', 'rivals', 'early-copy', 'empty-slot', 'early-rivals'])(

@@ -6,7 +6,7 @@ import { runTranscript } from '../src/transcript/index.ts';
 import { share } from '../../test/support/share.ts';
 import { asScenario } from '../src/model/as-scenario.ts';
 import { checkModel, type ModelReport } from '../src/model/model.ts';
-import { modelMutations, type ModelMutation } from '../src/cli/model-bugs.ts';
+import { modelMutations, type ModelMutation } from '../runners/src/cli/model-bugs.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../src/model/scenarios.ts';
 import type { Core } from '../src/model/setup.ts';
 import { loadCore, type Mutation } from '../src/mutation/loader.ts';

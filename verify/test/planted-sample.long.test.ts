@@ -2,10 +2,11 @@
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { share } from '../../test/support/share.ts';
-import { sampleNames } from '../src/hunt/arguments.ts';
-import { core, type Detector, type PlantedBug } from '../src/planted/bug.ts';
-import { ProbeProcess } from '../src/hunt/probe-process.ts';
-import { judge } from '../src/hunt/verdict.ts';
+import { sampleNames } from '../runners/src/hunt/arguments.ts';
+import { core } from '../src/planted/bug.ts';
+import type { Detector, PlantedBug } from '../../packages/typed/verify/src/planted/bug.ts';
+import { ProbeProcess } from '../runners/src/hunt/probe-process.ts';
+import { judge } from '../runners/src/hunt/verdict.ts';
 
 /** Each test starts a probe, which compiles the sources. */
 const SAMPLE_MS = 120_000;
@@ -60,7 +61,9 @@ describe('the sample', () => {
   test(
     'a change of a file that no detector runs is an error',
     async () => {
-      const change = [{ file: 'verify/src/hunt/report.ts', find: 'const WHAT_MAX', replace: 'let WHAT_MAX' }];
+      const change = [
+        { file: 'verify/runners/src/hunt/report.ts', find: 'const WHAT_MAX', replace: 'let WHAT_MAX' },
+      ];
       await expect(ProbeProcess.start(change)).rejects.toThrow(/does not use .*report\.ts/);
     },
     SAMPLE_MS,

@@ -4,9 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { parseArguments, sampleNames } from '../src/hunt/arguments.ts';
-import { bugNames, bugOf } from '../src/planted/bugs.ts';
-import { mutatedTexts } from '../src/hunt/bundle.ts';
+import { parseArguments, sampleNames } from '../runners/src/hunt/arguments.ts';
+import { bugNames, bugOf } from '../runners/src/lists/bugs.ts';
+import { mutatedTexts } from '../runners/src/hunt/bundle.ts';
 import { plant, ROOT, type Mutation } from '../src/mutation/loader.ts';
 
 /** Whether no two of the mutations touch the same text. */

@@ -1,7 +1,7 @@
 /** The other workloads on the platform, with both placements. */
 
 import { expect, test } from '@jest/globals';
-import { namesOnPlatform, onPlatform, runOnPlatform } from '../src/platform-workloads/workloads.ts';
+import { namesOnPlatform, onPlatform, runOnPlatform } from '../runners/src/lists/platform-workloads.ts';
 
 const tuning = { heartbeatIntervalMs: 330, silentAfterMs: 5_000, replaceAfterMs: 15_000 };
 const SMALL = {

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { runTranscript } from '../src/transcript/index.ts';
-import { plantedBugs } from '../src/planted/bugs.ts';
+import { plantedBugs } from '../runners/src/lists/bugs.ts';
 import { loadCore } from '../src/mutation/loader.ts';
 
 const folder = new URL('../scenarios/', import.meta.url);

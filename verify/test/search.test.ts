@@ -6,12 +6,14 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { drawScenario, faultKinds } from '@gaios/testkit/sim';
 import { runScenario } from '../src/sim/run.ts';
-import { parseArguments } from '../src/search/arguments.ts';
-import { Coverage } from '../src/search/coverage.ts';
-import { ANY_SEED_MIN, kindOf, kinds, scenarioOf } from '../src/search/kinds.ts';
-import { Search } from '../src/search/search.ts';
-import { FairSeeds } from '../src/search/seeds.ts';
-import { workloads } from '../src/search/workloads.ts';
+import { parseArguments } from '../runners/src/search/arguments.ts';
+import { Coverage } from '../runners/src/search/coverage.ts';
+import { ANY_SEED_MIN, kindOf, kinds, scenarioOf } from '../runners/src/search/kinds.ts';
+import { Search } from '../runners/src/search/search.ts';
+import { FairSeeds } from '../runners/src/search/seeds.ts';
+import { workloads } from '../runners/src/lists/workloads.ts';
+import { bugNames, bugOf } from '../runners/src/lists/bugs.ts';
+import { probes } from '../runners/src/lists/probes.ts';
 
 const parse = (line: string) => parseArguments(line.split(' '));
 const ordersOf = (count: number) =>
@@ -137,4 +139,11 @@ test('the table has a row for each kind, and names what was never reached', asyn
   );
   expect(lines[5]).toMatch(/installed checkpoint.*fork: minority reloads/);
   expect(lines[5]).not.toMatch(/readmission|fork: resolved/);
+});
+
+test('each probe that a planted bug names exists', () => {
+  const detectors = bugNames.flatMap((name) => bugOf(name).detectors);
+  const named = detectors.flatMap((each) => (each.by === 'probe' ? each.name : []));
+  expect(named).not.toEqual([]);
+  expect(named.filter((name) => !(name in probes))).toEqual([]);
 });

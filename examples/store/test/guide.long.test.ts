@@ -17,7 +17,8 @@ const guide = ['state-machines.md', 'reference/state-machines.md']
   .map((page) => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8'))
   .join('');
 const codeOf = (file: string): string => new RegExp(`\`\`\`js\n(// ${file}\n[^]*?)\`\`\``).exec(guide)![1];
-const testkit = (file: string): URL => new URL(`../../../packages/testkit/dist/${file}`, import.meta.url);
+const testkit = (file: string): URL =>
+  new URL(`../../../packages/typed/testkit/dist/${file}`, import.meta.url);
 
 test.each([
   ['Lines', 'lines.mjs'],

@@ -9,7 +9,7 @@ import { freePort } from '../../../test/support/ports.ts';
 jest.useFakeTimers();
 const { connect } = await import('../../typed/client/src/index.ts');
 const { MapMachine, ReplicatedMap } = await import('../../typed/recipes/src/index.ts');
-const { TestCluster } = await import('../../testkit/src/cluster.ts');
+const { TestCluster } = await import('@gaios/testkit/cluster');
 const { closeAll, closesLater, runAlone } = await import('@gaios/test-harness/alone');
 
 const token = 'a token of more than sixteen bytes';

@@ -3,7 +3,7 @@
 import { json } from 'node:stream/consumers';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { SMCtx, SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
-import { TestCluster } from '../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 
 class Countdown extends SnapshotStateMachine {
   smId = 1;

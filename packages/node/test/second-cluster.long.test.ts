@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import { afterEach, expect, test } from '@jest/globals';
 import { SnapshotStateMachine } from '@gaios/sm-base';
-import { TestCluster } from '../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 
 class Counter extends SnapshotStateMachine {
   smId = 1;

@@ -1,5 +1,5 @@
 /**
- * `@gaios/testkit`: deterministic ports, a cluster in one thread, and conformance suites for implementations of ports.
+ * `@gaios/testkit-base`: deterministic ports, and conformance suites for implementations of ports. `gaios/testkit` exports all of this.
  */
 export {
   checkDeterminism,

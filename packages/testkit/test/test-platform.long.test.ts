@@ -1,8 +1,8 @@
-/** A `TestCluster` that manages itself. */
+/** A `BaseCluster` that manages itself. */
 
 import { afterEach, expect, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
-import { TestCluster } from '../src/cluster.ts';
+import { BaseCluster } from '../src/cluster.ts';
 
 class Counter extends StateMachine {
   smId = 1;
@@ -17,7 +17,7 @@ afterEach(() => cluster?.close());
 
 const start = async (options) => {
   const node = { tuning: { heartbeatIntervalMs: 300 } };
-  cluster = await TestCluster.start({
+  cluster = await BaseCluster.start({
     discover: true,
     stateMachines: () => [new Counter()],
     node,
@@ -68,7 +68,7 @@ test('calls that do not fit the cluster say what does', async () => {
   await expect(cluster.addNode(4)).rejects.toThrow('call `scale`');
   await expect(cluster.scale('5')).rejects.toThrow('the number of nodes');
   await expect(cluster.rollOut({ disks: true })).rejects.toThrow('It takes keepDisks');
-  await expect(new TestCluster().scale(5)).rejects.toThrow('`discover: true`');
+  await expect(new BaseCluster().scale(5)).rejects.toThrow('`discover: true`');
 });
 
 test('a placement that is not among the options of the nodes is refused', async () => {

@@ -2,7 +2,8 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
-import { simulate, type Workload } from '../src/sim/index.ts';
+import { simulate } from '../src/sim/simulate.ts';
+import type { Workload } from '../src/sim/workload/workload.ts';
 
 /** `take` returns a job that only its result names, and `finish` needs that name. */
 class Jobs extends StateMachine {

@@ -4,15 +4,21 @@
  */
 
 import { Writable } from 'node:stream';
-import { CallError, type Client, type Consistency, type SmId } from '@gaios/client';
 import { GaiosError } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
-import { clockFaultsBeyond, type World } from '@gaios/testkit/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import {
+  clockFaultsBeyond,
+  drawScenario,
+  type BaseRunOptions,
+  type Fault,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
+import { CallError, optionRows, type Consistency, type SmId } from 'gaios/engine';
+import type { Client } from '../link/typed-link.ts';
 import { runWithOutsiders } from '../sim/run.ts';
-import { drawScenario } from '@gaios/testkit/sim';
 import { encodeKv, KV_SM_ID, type KvMachine } from '../sim/kv/machine.ts';
-import type { Fault, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import { optionRows } from 'gaios';
 import { Host, hostFaults, openClientPorts } from '../harness/host.ts';
 import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
 import type { WorkloadReport } from '../harness/run.ts';
@@ -62,7 +68,7 @@ const skewMsOf = ({ tuning }: Scenario): number => tuning.maxClockSkewMs ?? opti
 
 export const runBackups = async (
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  options: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(

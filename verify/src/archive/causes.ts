@@ -1,7 +1,7 @@
 /** Checks that backups and agreed times keep the order of the writes that callers have made one because of another. */
 
-import { violated, type World } from '@gaios/testkit/internal';
-import type { BackupResult } from 'gaios';
+import type { BackupResult } from '@gaios/backups/internal';
+import { violated, type World } from '@gaios/testkit-base/internal';
 
 export interface Write {
   readonly groupIdx: number;

@@ -1,11 +1,16 @@
 /** The destination of backups and of the log archive, in memory. It is slow, fails, hangs, and loses answers or their ends. */
 
 import { Writable } from 'node:stream';
+import {
+  parsePage,
+  type ArchiveStore,
+  type BackupResult,
+  type GivenDestination,
+  type SeriesEntry,
+} from '@gaios/backups/internal';
 import { GaiosError } from '@gaios/sm-base';
-import type { SeededRandom } from '@gaios/testkit';
-import { violated, type World } from '@gaios/testkit/internal';
-import type { BackupResult } from 'gaios';
-import { parsePage, type ArchiveStore, type GivenDestination, type SeriesEntry } from 'gaios/internal';
+import type { SeededRandom } from '@gaios/testkit-base';
+import { violated, type World } from '@gaios/testkit-base/internal';
 
 type Process = NonNullable<World['nodes'][number]['process']>;
 

@@ -1,9 +1,17 @@
 /** Restores to a time with the reader of the `gaios` command, from an archive that misleads it (rule N6). */
 
-import type { SeededRandom } from '@gaios/testkit';
-import { violated, type World } from '@gaios/testkit/internal';
-import { ArchiveReader, backupNameOf, LogArchive, Pieces, reachOf } from 'gaios/internal';
-import type { ArchiveStore, Piece, PieceName } from 'gaios/internal';
+import {
+  ArchiveReader,
+  backupNameOf,
+  LogArchive,
+  Pieces,
+  reachOf,
+  type ArchiveStore,
+  type Piece,
+  type PieceName,
+} from '@gaios/backups/internal';
+import type { SeededRandom } from '@gaios/testkit-base';
+import { violated, type World } from '@gaios/testkit-base/internal';
 import type { KeptBackup } from './destination.ts';
 
 const AHEAD_MS = 2 * 3_600_000;

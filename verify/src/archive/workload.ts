@@ -1,10 +1,16 @@
 /** Adds scheduled backups and the log archive to a workload, and checks them (verify/README.md, "The log archive"). */
 
+import { backupNameOf, DESTINATION, LogArchive, LogCursor, type Piece } from '@gaios/backups/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
-import { violated, type Outsiders, type World } from '@gaios/testkit/internal';
-import { drawScenario, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
-import { backupNameOf, DESTINATION, LogArchive, LogCursor, type Piece } from 'gaios/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import {
+  drawScenario,
+  violated,
+  type Outsiders,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
 import type { Beside } from '../harness/run.ts';
 import { Destination, memoryStore, type KeptBackup, type Outages } from './destination.ts';
 import { checkRestore } from './restores.ts';

@@ -1,7 +1,7 @@
 /** What the simulator's callers never do: change a value that they have proposed, or a result that they have got. */
 
 import { StateMachine } from '@gaios/sm-base';
-import type { TestCluster } from '@gaios/testkit/cluster';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 
 interface State {
@@ -25,7 +25,7 @@ class List extends StateMachine<State> {
 
 const OPTIONS = { stateMachines: () => [new List()] };
 
-const expectOnAll = async (cluster: TestCluster, what: string, numbers: number[]): Promise<void> => {
+const expectOnAll = async (cluster: BaseCluster, what: string, numbers: number[]): Promise<void> => {
   for (const node of cluster.nodes) {
     const { result } = await cluster.complete(node.read(0, 1, undefined));
     expectEqual(`the state of node ${node.nodeId} after ${what}`, result, { numbers });

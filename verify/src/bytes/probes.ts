@@ -1,8 +1,8 @@
 /** What the simulator does not reach of the handles for machines on bytes: the end of sessions, and what they leave. */
 
+import { ByteSessions } from '@gaios/services/internal';
 import { StateMachine } from '@gaios/sm-base';
-import type { TestCluster } from '@gaios/testkit/cluster';
-import { ByteSessions } from 'gaios/internal';
+import type { TestCluster } from '../link/typed-link.ts';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { leftInMemory } from '../leftovers/inside.ts';
 import { silenceClients } from '../request-ids/probes.ts';

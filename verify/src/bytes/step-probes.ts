@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { QueryContext } from '@gaios/sm-base';
-import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
+import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite-base';
 import { endOf, expectEqual, onCluster } from '../harness/probe.ts';
 
 const SEED = 'INSERT INTO prices SELECT 1 + total(amount) FROM prices';

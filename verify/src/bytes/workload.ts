@@ -3,13 +3,18 @@
  * of operations sees to it that no value is executed twice, or after its caller was told that it never will be.
  */
 
-import { bounded, CallError, type Consistency, type SmId, type StateMachineHandle } from '@gaios/client';
-import type { SeededRandom } from '@gaios/testkit';
+import type { SeededRandom } from '@gaios/testkit-base';
+import {
+  drawScenario,
+  violated,
+  type BaseRunOptions,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
+import { bounded, CallError, type Consistency, type SmId, type StateMachineHandle } from 'gaios/engine';
 import { runWithOutsiders } from '../sim/run.ts';
-import { violated, type World } from '@gaios/testkit/internal';
-import { drawScenario } from '@gaios/testkit/sim';
 import { encodeKv, KV_SM_ID, type KvMachine } from '../sim/kv/machine.ts';
-import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { Host, hostFaults, openClientPorts } from '../harness/host.ts';
 import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
 import type { WorkloadReport } from '../harness/run.ts';
@@ -30,7 +35,7 @@ export const drawBytesScenario = (options: ScenarioOptions): Scenario =>
 
 export const runBytes = async (
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  options: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(

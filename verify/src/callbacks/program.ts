@@ -1,8 +1,9 @@
 /** The program of one process, which checks what its callbacks and its `whileMaster` tasks are told (O22). */
 
+import type { MasterTaskContext } from '@gaios/services/internal';
+import { textOfMembers, violated } from '@gaios/testkit-base/internal';
+import type { Node, NodeAddress, NodeOptions } from 'gaios/engine';
 import { bothSides } from '../sim/checkers/memberships.ts';
-import { textOfMembers, violated } from '@gaios/testkit/internal';
-import type { MasterTaskContext, Node, NodeAddress, NodeOptions } from 'gaios';
 
 export interface ProgramParts {
   readonly nodeId: number;

@@ -5,10 +5,10 @@
 
 import { crc32 } from 'node:zlib';
 import { GaiosError, StateMachine } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
-import { TestCluster } from '@gaios/testkit/cluster';
-import type { RunOptions, Scenario } from '@gaios/testkit/sim';
-import type { Node } from 'gaios';
+import { SeededRandom } from '@gaios/testkit-base';
+import type { BaseRunOptions, Scenario } from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
+import { TestCluster } from '../link/typed-link.ts';
 import { NOTHING_ELSE, Tally, type WorkloadReport } from '../harness/run.ts';
 import { Program } from './program.ts';
 
@@ -46,7 +46,7 @@ class CallbacksRun {
   readonly tally = new Tally();
   traceHash = 0;
   readonly #random: SeededRandom;
-  readonly #print: RunOptions['print'];
+  readonly #print: BaseRunOptions['print'];
   readonly #programs = new Map<number, Program>();
   readonly #agreed = new Map<string, string>();
   readonly #failures: unknown[] = [];
@@ -58,7 +58,7 @@ class CallbacksRun {
     () => this.#makeAnew(),
   ];
 
-  constructor(seed: number, print: RunOptions['print']) {
+  constructor(seed: number, print: BaseRunOptions['print']) {
     this.cluster = new TestCluster({ seed, voters: NODE_IDS.length, groupCount: 2 });
     this.#random = new SeededRandom(seed).fork();
     this.#print = print;
@@ -178,7 +178,7 @@ class CallbacksRun {
 
 export const runCallbacks = async (
   { seed }: Pick<Scenario, 'seed'>,
-  { print }: Pick<RunOptions, 'print'> = {},
+  { print }: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   const run = new CallbacksRun(seed, print);
   const { cluster, tally } = run;

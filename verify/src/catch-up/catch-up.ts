@@ -4,9 +4,9 @@
  * groups are under half of that load, and all logs are cut off.
  */
 
-import { SnapshotStateMachine, type Node, type NodeOptions, type Snapshot } from 'gaios';
-import { SeededRandom } from '@gaios/testkit';
-import { TestCluster } from '@gaios/testkit/cluster';
+import { SeededRandom } from '@gaios/testkit-base';
+import { SnapshotStateMachine, type Node, type NodeOptions, type Snapshot } from 'gaios/engine';
+import { TestCluster } from '../link/typed-link.ts';
 
 export interface CatchUpReport {
   readonly seed: number;

@@ -1,6 +1,6 @@
 /** Rules of the gate for deletions, each with one fixed schedule. */
 
-import { SnapshotStateMachine, type Snapshot } from 'gaios';
+import { SnapshotStateMachine, type Snapshot } from 'gaios/engine';
 import { endOf, expectEqual, Stage } from '../harness/probe.ts';
 
 class Plain extends SnapshotStateMachine<void> {

@@ -1,7 +1,7 @@
 /** Rules of checking checkpoints, each with one fixed schedule. The machine only pretends to have files that can be damaged. */
 
 import { EXAMINER, type Examiner } from '@gaios/sm-base/internal';
-import { SnapshotStateMachine, type Snapshot } from 'gaios';
+import { SnapshotStateMachine, type Snapshot } from 'gaios/engine';
 import { endOf, expectEqual, Stage } from '../harness/probe.ts';
 
 class Examined extends SnapshotStateMachine<void> {

@@ -7,12 +7,19 @@
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { GaiosError } from '@gaios/sm-base';
-import { StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { SeededRandom } from '@gaios/testkit';
+import { SeededRandom } from '@gaios/testkit-base';
+import {
+  drawScenario,
+  violated,
+  type BaseRunOptions,
+  type Outsiders,
+  type PlannedOperation,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
+import { StrictSqliteMachine } from '../link/typed-link.ts';
 import { runWithOutsiders } from '../sim/run.ts';
-import { violated, type Outsiders, type World } from '@gaios/testkit/internal';
-import { drawScenario } from '@gaios/testkit/sim';
-import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
 
@@ -50,7 +57,7 @@ export const drawDamageScenario = (options: ScenarioOptions): Scenario =>
 
 export const runDamage = async (
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  options: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(

@@ -8,7 +8,7 @@ import {
   type ExecuteContext,
   type Snapshot,
 } from '@gaios/sm-base';
-import type { TestClusterOptions } from '@gaios/testkit/cluster';
+import type { TestClusterOptions } from '@gaios/testkit-base/cluster/internal';
 import { expectEqual, onCluster, Stage } from '../harness/probe.ts';
 
 /** What the code of one process does. It is outside the class, so the sources of all are equal. */

@@ -5,15 +5,23 @@
  */
 
 import { votersOf, type Configuration } from '@gaios/core';
-import { replicaOf } from '@gaios/machine';
+import type { ForkStatus } from '@gaios/engine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
+import { typedReplicaOf } from '@gaios/sm-base/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import {
+  drawScenario,
+  violated,
+  type BaseRunOptions,
+  type Outsiders,
+  type PlannedOperation,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
+import { replicaPosition } from 'gaios/node/internal';
 import { runWithOutsiders } from '../sim/run.ts';
-import { violated, type Outsiders, type World } from '@gaios/testkit/internal';
-import { drawScenario } from '@gaios/testkit/sim';
-import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import type { ForkStatus, Node } from 'gaios';
-import { replicaPosition } from 'gaios/internal';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
 import { Counter, COUNTER, HashedCounter, OddCounter, SilentCounter, ZonedCounter } from './counters.ts';
@@ -39,7 +47,7 @@ const isLoading = (node: SimNode): boolean => node.status(0)?.condition === 'loa
 export const drawForkScenario = (options: ScenarioOptions): Scenario =>
   drawScenario({ mix: 'checkpoints', groups: 1, ...options });
 
-interface ForkOptions extends Pick<RunOptions, 'print'> {
+export interface ForkOptions extends Pick<BaseRunOptions, 'print'> {
   readonly beside?: Beside;
   /** Called when `keepState` has succeeded, with the kept replica's last instances before and after the call. */
   readonly onKept?: (instances: { readonly after: number; readonly upTo: number }) => void;
@@ -259,7 +267,7 @@ class Workload extends Tally implements Outsiders {
 
   #stateOf({ checkpoints }: SimNode): State | undefined {
     const machine = checkpoints.witnesses.get(0)?.[0]?.inner;
-    return machine instanceof Counter ? machine.state : replicaOf(machine) && (machine as Strict).state;
+    return machine instanceof Counter ? machine.state : typedReplicaOf(machine) && (machine as Strict).state;
   }
 
   #difference(): string | undefined {

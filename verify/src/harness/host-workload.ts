@@ -1,9 +1,9 @@
 /** A workload of clients outside the cluster. An operation of the scenario starts a task on one host. */
 
-import { CallError, type Client } from '@gaios/client';
-import { SeededRandom } from '@gaios/testkit';
-import { TOO_LITTLE, type Outsiders, type World } from '@gaios/testkit/internal';
-import type { PlannedOperation } from '@gaios/testkit/sim';
+import { SeededRandom } from '@gaios/testkit-base';
+import { TOO_LITTLE, type Outsiders, type PlannedOperation, type World } from '@gaios/testkit-base/internal';
+import { CallError } from 'gaios/engine';
+import type { Client } from '../link/typed-link.ts';
 import type { SimulationReport } from '../sim/run.ts';
 import type { Host, HostFault, Incarnation } from './host.ts';
 import { isRefusal, withCheckedRefusals } from './refusals.ts';

@@ -1,10 +1,12 @@
 /** A computer outside the cluster, with its clock, its connections and their faults. It runs one client at a time. */
 
-import { connect, GaiosError, type Client, type ConnectOptions } from '@gaios/client';
+import type { ConnectOptions } from '@gaios/client-base/internal';
+import type { ClientListener, ClientsOptions } from '@gaios/services/internal';
 import type { Clock } from '@gaios/sm-base';
-import type { SeededRandom } from '@gaios/testkit';
-import { MachineClock, MemoryClientNetwork, Process, type World } from '@gaios/testkit/internal';
-import type { ClientListener, ClientsOptions } from 'gaios';
+import type { SeededRandom } from '@gaios/testkit-base';
+import { MachineClock, MemoryClientNetwork, Process, type World } from '@gaios/testkit-base/internal';
+import { GaiosError } from 'gaios/engine';
+import { connect, type Client } from '../link/typed-link.ts';
 
 type Handlers = ReturnType<Parameters<ClientListener['listen']>[0]>;
 

@@ -1,9 +1,9 @@
 /** For runs and tests of an upgrade that is not finished. */
 
+import { ClusterVersions } from '@gaios/engine/internal';
 import { decodePayload, encodePayload } from '@gaios/proto';
 import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
-import type { MemoryNetwork } from '@gaios/testkit';
-import { ClusterVersions } from 'gaios/internal';
+import type { MemoryNetwork } from '@gaios/testkit-base';
 
 /**
  * Lets the nodes for which `isOld` holds speak the wire version of the last release, so that their groups keep the cluster

@@ -1,8 +1,8 @@
 /** Lets a workload act as an operator, who calls the nodes directly. */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { World } from '@gaios/testkit/internal';
-import type { Node } from 'gaios';
+import type { World } from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
 
 export type SimNode = World['nodes'][number];
 

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import v8 from 'node:v8';
 import type { StateMachine } from '@gaios/sm-base';
-import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
+import type { TestClusterOptions } from '@gaios/testkit-base/cluster/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import { TestCluster } from '../link/typed-link.ts';
 
 /** @throws SimViolation */
 export const expectEqual = (what: string, found: unknown, expected: unknown): void => {

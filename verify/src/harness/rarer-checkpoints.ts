@@ -1,6 +1,6 @@
 /** For workloads that are about something else than checkpoints. */
 
-import type { Scenario } from '@gaios/testkit/sim';
+import type { Scenario } from '@gaios/testkit-base/internal';
 
 const RARER = 5;
 

@@ -1,7 +1,7 @@
 /** Checks that a call which is refused for its wait has really waited until its time was nearly up (docs/capacity.md). */
 
-import type { Client } from '@gaios/client';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import type { Client } from '../link/typed-link.ts';
 
 /** A call with more than this left, and with more than half of its time, has a wide margin, ms. */
 const MARGIN_MS = 1_200;

@@ -1,16 +1,16 @@
-/** Restores a backup onto the disks of a `TestCluster`, with `gaios checkpoint import`. */
+/** Restores a backup onto the disks of a `BaseCluster`, with `gaios checkpoint import`. */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run, type CliIo } from '@gaios/cli';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { MemoryLogStorage } from '@gaios/testkit';
-import type { TestCluster } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
+import { MemoryLogStorage } from '@gaios/testkit-base';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 /** All nodes must be down, and have empty disks. @throws SimViolation */
-export const restoreInto = async (cluster: TestCluster, archive: Uint8Array): Promise<void> => {
+export const restoreInto = async (cluster: BaseCluster, archive: Uint8Array): Promise<void> => {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-restore-'));
   const file = join(folder, 'backup.tar');
   try {
@@ -36,7 +36,7 @@ const runImport = async (flags: readonly string[]): Promise<void> => {
 };
 
 /** Real files would not wait for virtual time. */
-const copyInto = async (cluster: TestCluster, nodeId: number, dataDir: string): Promise<void> => {
+const copyInto = async (cluster: BaseCluster, nodeId: number, dataDir: string): Promise<void> => {
   const real = await SqliteLogStorage.open({ dataDir, nodeId });
   const groups = await real.groups();
   await real.close();

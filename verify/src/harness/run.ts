@@ -1,7 +1,6 @@
-/** What all workloads share: they count what happens in a run, and look at its replicas in the end. */
+/** What all workloads share: they count what happens in a run, and report it. */
 
-import { replicaOf, type MachineReplica } from '@gaios/machine';
-import type { Outsiders, World } from '@gaios/testkit/internal';
+import type { Outsiders, World } from '@gaios/testkit-base/internal';
 import type { SimulationReport } from '../sim/run.ts';
 
 export interface WorkloadReport extends SimulationReport {
@@ -21,12 +20,6 @@ export class Tally {
     this.happened[what] = (this.happened[what] ?? 0) + 1;
   };
 }
-
-/** The first machine of each living member of a group. */
-export const replicasIn = ({ living, roster }: World, groupIdx: number): MachineReplica[] =>
-  living
-    .filter(({ nodeId }) => roster.isMember(nodeId, groupIdx))
-    .flatMap(({ checkpoints }) => replicaOf(checkpoints.witnesses.get(groupIdx)?.[0]) ?? []);
 
 /** For the report of a workload that has a cluster of its own: what only the others count. */
 export const NOTHING_ELSE = {

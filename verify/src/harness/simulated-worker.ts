@@ -2,8 +2,8 @@
 
 import { EventEmitter } from 'node:events';
 import type { StateMachine } from '@gaios/sm-base';
-import type { VirtualClock } from '@gaios/testkit';
-import { WorkerSide, type WorkerData } from 'gaios/internal';
+import type { VirtualClock } from '@gaios/testkit-base';
+import { WorkerSide, type WorkerData } from '@gaios/threads/internal';
 
 /** A worker that is blocked gets no messages. */
 export class SimulatedWorker extends EventEmitter {

@@ -1,12 +1,19 @@
 /** A computer with a disk, on which a supervisor runs one node. */
 
-import { StrictMachine } from '@gaios/machine';
 import { GaiosError, type LogStorage } from '@gaios/sm-base';
-import { MemoryDisk, MemoryLogStorage, MemoryVolume, type ClockView } from '@gaios/testkit';
-import type { MemoryFiles, SeededRandom, VirtualClock } from '@gaios/testkit';
-import type { MemoryClientNetwork } from '@gaios/testkit/internal';
-import { Node, type NodeAddress } from 'gaios';
+import {
+  MemoryDisk,
+  MemoryLogStorage,
+  MemoryVolume,
+  type ClockView,
+  type MemoryFiles,
+  type SeededRandom,
+  type VirtualClock,
+} from '@gaios/testkit-base';
+import type { MemoryClientNetwork } from '@gaios/testkit-base/internal';
+import { Node, type NodeAddress } from 'gaios/engine';
 import { z } from 'zod';
+import { StrictMachine } from '../link/typed-link.ts';
 import type { AddressedNetwork, AddressedTransport, Endpoint } from './network.ts';
 
 export class List extends StrictMachine {

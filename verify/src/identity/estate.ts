@@ -5,11 +5,11 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { connect, type Client } from '@gaios/client';
-import { SeededRandom, VirtualClock } from '@gaios/testkit';
-import { MemoryClientNetwork, violated } from '@gaios/testkit/internal';
+import { SeededRandom, VirtualClock } from '@gaios/testkit-base';
+import { MemoryClientNetwork, violated } from '@gaios/testkit-base/internal';
+import type { NodeAddress } from 'gaios/engine';
+import { connect, type Client } from '../link/typed-link.ts';
 import type { SimulationReport } from '../sim/run.ts';
-import type { NodeAddress } from 'gaios';
 import { addressOf, Computer, List, MAIN, type ComputerOptions, type Site } from './computer.ts';
 import { Ledger } from './ledger.ts';
 import { AddressedNetwork } from './network.ts';

@@ -1,6 +1,6 @@
 /** Checks the answers that the callers of production get, and what production has in the end. */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 export class Ledger {
   /** The acknowledged items, by their position in the list, from 1. */

@@ -14,7 +14,7 @@ import type {
   Transport,
   TransportHandlers,
 } from '@gaios/sm-base';
-import type { SeededRandom, VirtualClock } from '@gaios/testkit';
+import type { SeededRandom, VirtualClock } from '@gaios/testkit-base';
 
 /** The computer of a process. */
 export interface Endpoint {

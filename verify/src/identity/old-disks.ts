@@ -1,7 +1,7 @@
 /** Mistakes with production's own disks and computers: snapshots that come back, lost initial voters, replaced computers. */
 
-import { violated } from '@gaios/testkit/internal';
-import type { NodeAddress } from 'gaios';
+import { violated } from '@gaios/testkit-base/internal';
+import type { NodeAddress } from 'gaios/engine';
 import { addressOf, MAIN, type Computer } from './computer.ts';
 import type { Estate } from './estate.ts';
 

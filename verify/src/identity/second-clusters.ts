@@ -1,6 +1,6 @@
 /** Mistakes that start a second cluster beside production, with the same node ids and an address of production. */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import { List, MAIN, type Computer } from './computer.ts';
 import { membersAt, type Estate } from './estate.ts';
 

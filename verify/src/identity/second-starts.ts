@@ -1,7 +1,7 @@
 /** Mistakes after which a node could begin a second history: a grown single node, lost logs, and repairs beside voters that live. */
 
-import { violated } from '@gaios/testkit/internal';
-import { repairOf } from 'gaios/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import { repairOf } from 'gaios/node/internal';
 import { MAIN, type Computer } from './computer.ts';
 import { membersAt, type Estate } from './estate.ts';
 

@@ -4,7 +4,12 @@
  * follows from the seed, so the faults and operations of a scenario do not apply.
  */
 
-import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
+import {
+  drawScenario,
+  type BaseRunOptions,
+  type Scenario,
+  type ScenarioOptions,
+} from '@gaios/testkit-base/internal';
 import { NOTHING_ELSE, Tally, type WorkloadReport } from '../harness/run.ts';
 import { searchForLeftovers } from '../leftovers/search.ts';
 import { Estate } from './estate.ts';
@@ -59,7 +64,7 @@ const drawMistakes = ({ random }: Estate): Mistake[] => {
   return [random.pick(plain), random.pick(random.chance(0.4) ? changing : plain)];
 };
 
-interface IdentityOptions extends Pick<RunOptions, 'print'> {
+interface IdentityOptions extends Pick<BaseRunOptions, 'print'> {
   readonly only?: Mistake;
   /** Set if production is searched for leftovers in the end. */
   readonly leftovers?: { readonly looksInside: boolean };

@@ -2,9 +2,9 @@
 
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import type { TestCluster } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
-import { encodeValue, groupOfKey, slotOfKey, type Node } from 'gaios';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import { encodeValue, groupOfKey, slotOfKey, type Node } from 'gaios/engine';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { simulate } from '../sim/run.ts';
 import { GROUPS, TIMERS, Timers, type Bell } from './timers.ts';
@@ -34,7 +34,7 @@ const checkSnapshot = async (): Promise<void> => {
 };
 
 /** Sets a timer, and lets `disturb` run while the function of the alarm fails. Then the timer must ring. */
-const checkAlarm = (afterMs: number, disturb: (cluster: TestCluster) => Promise<unknown>): Promise<void> =>
+const checkAlarm = (afterMs: number, disturb: (cluster: BaseCluster) => Promise<unknown>): Promise<void> =>
   onCluster(CLUSTER, async (cluster) => {
     let isDisturbed = true;
     const early: number[] = [];

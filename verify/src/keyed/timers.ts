@@ -1,6 +1,6 @@
 /** The machine of the probes of `KeyedStateMachine`. Each key has a list of timers, and counts those that have rung. */
 
-import { KeyedStateMachine, type ApplyContext, type SmId } from 'gaios';
+import { KeyedStateMachine, type ApplyContext, type SmId } from 'gaios/engine';
 
 export const TIMERS: SmId<Timers> = 1;
 export const GROUPS = 2;

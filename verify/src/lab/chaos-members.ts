@@ -2,8 +2,8 @@
 
 import { encodeChange, isInitial, type Configuration, type Member } from '@gaios/core';
 import { SYSTEM_SM_ID } from '@gaios/sm-base';
+import type { SeededRandom } from '@gaios/testkit-base';
 import type { Lab, LabNode } from './lab.ts';
-import type { SeededRandom } from '@gaios/testkit';
 
 export interface Choice {
   readonly random: SeededRandom;

@@ -4,12 +4,12 @@
  */
 
 import { acceptancesAreSound, backwards, type ReplicaState } from '@gaios/core';
+import { SeededRandom } from '@gaios/testkit-base';
 import { checkConverged } from './chaos-end.ts';
 import { forgottenAcceptance } from './checkpoints.ts';
 import { canLoseDisk, proposeChange } from './chaos-members.ts';
 import { Lab, type LabNode, type LabOptions } from './lab.ts';
 import { LabViolation } from './checker.ts';
-import { SeededRandom } from '@gaios/testkit';
 
 export interface ChaosOptions extends LabOptions {
   readonly seed: number;

@@ -5,7 +5,7 @@
 
 import type { Message } from '@gaios/core';
 import type { PairMessage } from '@gaios/master';
-import type { SeededRandom } from '@gaios/testkit';
+import type { SeededRandom } from '@gaios/testkit-base';
 import type { Agenda } from './agenda.ts';
 
 /** A message on a link. */

@@ -1,9 +1,9 @@
 /** Checks of masters without faults: on a single state machine, and on whole nodes that transfer the master. */
 
 import { encodeMasterRecord, MasterStateMachine, type RecordedMaster } from '@gaios/master';
-import { SeededRandom } from '@gaios/testkit';
-import { TestCluster } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import { violated } from '@gaios/testkit-base/internal';
+import { TestCluster } from '../link/typed-link.ts';
 
 const RECORDS = 30;
 const NODES = 5;

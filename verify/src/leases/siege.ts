@@ -2,7 +2,7 @@
 
 import * as core from '@gaios/core';
 import * as master from '@gaios/master';
-import { SeededRandom } from '@gaios/testkit';
+import { SeededRandom } from '@gaios/testkit-base';
 import type { Selects } from './links.ts';
 import { LeaseViolation } from './watch.ts';
 import { LeaseWorld, type LeaseModules, type LeaseNode } from './world.ts';

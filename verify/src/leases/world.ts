@@ -7,15 +7,15 @@
  * any node knows to be chosen.
  */
 
+import { crc32 } from 'node:zlib';
 import type * as Core from '@gaios/core';
 import type { Effects, Message, Member, Replica, ReplicaOptions, Send, Write } from '@gaios/core';
 import type * as Master from '@gaios/master';
 import type { PairMessage, Support } from '@gaios/master';
 import { changesConfiguration, decodeBatch, encodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
 import type { Identity, LogRecord } from '@gaios/sm-base';
-import { crc32 } from 'node:zlib';
+import type { SeededRandom } from '@gaios/testkit-base';
 import { labTuning } from '../lab/lab.ts';
-import type { SeededRandom } from '@gaios/testkit';
 import { Agenda } from './agenda.ts';
 import { Links } from './links.ts';
 import { LeaseViolation, LeaseWatch, type Holder } from './watch.ts';

@@ -1,8 +1,8 @@
 /** The leftovers that only a node's memory shows: timers, pending requests, and tables beyond their bounds. */
 
 import { CLIENTS_MAX } from '@gaios/core';
-import { replicaOf } from '@gaios/machine';
-import type { Node, NodeStatus } from 'gaios';
+import { typedReplicaOf } from '@gaios/sm-base/internal';
+import type { Node, NodeStatus } from 'gaios/engine';
 import { contentsOf, type Held } from './contents.ts';
 import type { Leftover } from './leftover.ts';
 
@@ -127,4 +127,4 @@ export const leftInMemory = (node: Node, pending: readonly Timer[]): Leftover[] 
   ];
 };
 
-const isMachine = (object: object): boolean => 'smId' in object && replicaOf(object) !== undefined;
+const isMachine = (object: object): boolean => 'smId' in object && typedReplicaOf(object) !== undefined;

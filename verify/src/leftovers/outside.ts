@@ -1,6 +1,6 @@
 /** The leftovers that an operator could see: in a node's status, and on its disk. */
 
-import type { GroupStatus, NodeStatus } from 'gaios';
+import type { GroupStatus, NodeStatus } from 'gaios/engine';
 import type { Leftover } from './leftover.ts';
 
 /** The holders that keep something by policy, however quiet the group is (docs/reference/limits.md, "Holds"). */

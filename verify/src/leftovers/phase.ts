@@ -1,6 +1,6 @@
 /** Adds the search for leftovers to a run of the simulator. */
 
-import { WHEN_QUIET, type InternalOptions, type Phase, type World } from '@gaios/testkit/internal';
+import { WHEN_QUIET, type InternalOptions, type Phase, type World } from '@gaios/testkit-base/internal';
 import type { SimNode } from '../harness/operator.ts';
 import { searchForLeftovers, type Searched } from './search.ts';
 

@@ -4,8 +4,8 @@
  * later look.
  */
 
-import { violated } from '@gaios/testkit/internal';
-import type { Node } from 'gaios';
+import { violated } from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
 import { leftInMemory, type Timer } from './inside.ts';
 import type { Leftover } from './leftover.ts';
 import { leftInStatus, leftOnDisk } from './outside.ts';

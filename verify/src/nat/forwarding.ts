@@ -4,8 +4,8 @@
  */
 
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
-import type { SeededRandom } from '@gaios/testkit';
-import type { NodeOptions } from 'gaios';
+import type { SeededRandom } from '@gaios/testkit-base';
+import type { NodeOptions } from 'gaios/engine';
 
 export interface ForwardingPlan {
   /** The share of the hosts that cannot reach their own address. */

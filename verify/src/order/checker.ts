@@ -1,7 +1,7 @@
 /** Checks the order of one caller's calls to one group (verify/README.md, "One caller, one order"). */
 
 import type { Outcome } from '@gaios/sm-base';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 /** A command as its caller has seen it. */
 export interface Command {

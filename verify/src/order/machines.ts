@@ -1,7 +1,7 @@
 /** The machines of the workload `order`. Each counts how often a payment was made, and tells the checker of each command. */
 
-import { StrictMachine, unchecked } from '@gaios/machine';
 import { StateMachine, type Clock } from '@gaios/sm-base';
+import { StrictMachine, unchecked } from '../link/typed-link.ts';
 
 export const [ON_BYTES, FIRST_LEDGER, SECOND_LEDGER] = [1, 2, 3];
 

@@ -1,9 +1,10 @@
 /** A caller that follows the manual: after the outcome `unknown` it reads, and pays again only if it does not see the payment. */
 
-import { CallError, type Client } from '@gaios/client';
 import type { Clock } from '@gaios/sm-base';
-import type { SeededRandom } from '@gaios/testkit';
-import { violated } from '@gaios/testkit/internal';
+import type { SeededRandom } from '@gaios/testkit-base';
+import { violated } from '@gaios/testkit-base/internal';
+import { CallError } from 'gaios/engine';
+import type { Client } from '../link/typed-link.ts';
 import type { Patience } from '../harness/refusals.ts';
 import { CallerHistory, type Command, type OrderChecker } from './checker.ts';
 import { FIRST_LEDGER, ON_BYTES, SECOND_LEDGER } from './machines.ts';

@@ -1,6 +1,7 @@
 /** The situations that the workload `order` reaches only by luck. */
 
-import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
+import type { TestClusterOptions } from '@gaios/testkit-base/cluster/internal';
+import type { TestCluster } from '../link/typed-link.ts';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { FIRST_LEDGER, machinesOf, ON_BYTES, SECOND_LEDGER } from './machines.ts';
 import type { Ledger } from './payer.ts';

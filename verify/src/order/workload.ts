@@ -3,8 +3,7 @@
  * connections and leaders (verify/README.md, "One caller, one order"). Everything follows from the seed.
  */
 
-import { violated } from '@gaios/testkit/internal';
-import type { RunOptions, Scenario } from '@gaios/testkit/sim';
+import { violated, type BaseRunOptions, type Scenario } from '@gaios/testkit-base/internal';
 import type { WorkloadReport } from '../harness/run.ts';
 import { TroubleRun } from '../trouble/run.ts';
 import { OrderChecker } from './checker.ts';
@@ -67,7 +66,7 @@ const drawPlan = ({ random }: TroubleRun): OrderPlan => ({
 
 export const runOrder = (
   { seed }: Pick<Scenario, 'seed'>,
-  { print, given }: Pick<RunOptions, 'print'> & { readonly given?: Partial<OrderPlan> | undefined } = {},
+  { print, given }: Pick<BaseRunOptions, 'print'> & { readonly given?: Partial<OrderPlan> | undefined } = {},
 ): Promise<WorkloadReport> => {
   const run = new TroubleRun(seed, print);
   return run.report(() => new OrderRun(run, { ...drawPlan(run), ...given }).play());

@@ -2,20 +2,17 @@
  * Defines a planted bug: a rule, a change of the sources that breaks it, and the tests that are expected to find it.
  */
 
+import type { Fault, ScenarioOptions } from '@gaios/testkit-base/internal';
 import type { ChaosOptions } from '../lab/chaos.ts';
-import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
 import type { Mistake } from '../identity/workload.ts';
 import type { NemesisName } from '../leases/nemeses.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
-import type { SkipScenarioName } from '../model/skips.ts';
 import type { Mutation } from '../mutation/loader.ts';
 import type { MasterCheck } from '../leases/masters.ts';
 import type { OrderPlan } from '../order/workload.ts';
-import type { OnPlatform } from '../platform-workloads/workloads.ts';
 import type { EpisodeName } from '../platform/episodes.ts';
 import type { Plan } from '../platform/plan.ts';
 import type { ProbeName } from '../probes.ts';
-import type { Change, ReleasesName } from '../releases/editions.ts';
 import type { Trouble } from '../trouble/workload.ts';
 
 /** A write, or a read by the lease. */
@@ -51,12 +48,6 @@ export interface ByModel {
   readonly depth?: number;
 }
 
-/** All schedules of two commands that skip a handler: `pnpm model --skip`. */
-export interface BySkipModel {
-  readonly by: 'model';
-  readonly skip: SkipScenarioName;
-}
-
 /** A fixed schedule of replicas from a file: `pnpm scenarios`. */
 export interface ByTranscript {
   readonly by: 'transcript';
@@ -79,96 +70,52 @@ export interface ByMasters {
   readonly seeds?: number;
 }
 
-/** Simulation of a `Machine` with its clients, watchers and performers: `pnpm sim --workload machine`. */
-export interface ByJournal {
-  readonly by: 'journal';
+/** What the detectors share that run a workload from seed 1 on. */
+export interface BySeeds {
+  /** Overrides what the seed would draw. */
   readonly given?: Omit<ScenarioOptions, 'seed'>;
   readonly seeds?: number;
 }
 
-/** Simulation of strict machines and their upgrades: `pnpm sim --workload strict`. */
-export interface ByStrict extends Omit<ByJournal, 'by'> {
-  readonly by: 'strict';
-  readonly name: 'strict' | 'sqlite-strict';
-  readonly versions: 'deployed' | 'newest' | 'alone';
-}
-
-/** Simulation of messages, durations and backups: `pnpm sim --workload messages`. */
-export interface ByBank extends Omit<ByJournal, 'by'> {
-  readonly by: 'bank';
-  readonly name: 'messages' | 'sqlite-messages';
-  /** Fixed faults in place of drawn ones. */
-  readonly schedule?: readonly Fault[];
-}
-
-/** Simulation of a series of releases: `pnpm sim --workload releases`. */
-export interface ByReleases extends Omit<ByJournal, 'by'> {
-  readonly by: 'releases';
-  readonly name: ReleasesName;
-  readonly changes: readonly Change[];
-}
-
-/** Simulation of clients outside the cluster that use the recipes: `pnpm sim --workload recipes`. */
-export interface ByRecipes extends Omit<ByJournal, 'by'> {
-  readonly by: 'recipes';
-}
-
-/** Simulation of clients with subjects: `pnpm sim --workload callers`. */
-export interface ByCallers extends Omit<ByJournal, 'by'> {
-  readonly by: 'callers';
-  readonly name: 'callers' | 'sqlite-callers';
-}
-
 /** Simulation of handles for machines on bytes: `pnpm sim --workload bytes`. */
-export interface ByBytes extends Omit<ByJournal, 'by'> {
+export interface ByBytes extends BySeeds {
   readonly by: 'bytes';
   /** `request-ids`: calls of `node.propose` with request ids. */
   readonly name?: 'request-ids';
 }
 
 /** Simulation of writes that follow each other across groups, with backups: `pnpm sim --workload backups`. */
-export interface ByBackups extends Omit<ByJournal, 'by'> {
+export interface ByBackups extends BySeeds {
   readonly by: 'backups';
 }
 
 /** Simulation of handles whose slots move: `pnpm sim --workload slots`. */
-export interface BySlots extends Omit<ByJournal, 'by'> {
+export interface BySlots extends BySeeds {
   readonly by: 'slots';
   readonly name?: 'sqlite-slots';
 }
 
 /** Simulation of a second version of a machine on bytes: `pnpm sim --workload versions`. */
-export interface ByVersions extends Omit<ByJournal, 'by'> {
+export interface ByVersions extends BySeeds {
   readonly by: 'versions';
   /** `upgrade`: a second version of Gaios. */
   readonly name?: 'upgrade';
 }
 
-/** Simulation of callers or of messages, with purges: `pnpm sim --workload purge-callers`. */
-export interface ByPurges extends Omit<ByJournal, 'by'> {
-  readonly by: 'purges';
-  readonly name: `${'' | 'sqlite-'}purge-${'callers' | 'messages'}`;
-}
-
 /** Simulation of scheduled backups and the log archive: `pnpm sim --workload archive`. */
-export interface ByArchive extends Omit<ByJournal, 'by'> {
+export interface ByArchive extends BySeeds {
   readonly by: 'archive';
   readonly name: 'archive' | 'archive-skip' | 'archive-fork';
 }
 
 /** Simulation of a replica whose state is changed: `pnpm sim --workload fork`. */
-export interface ByForks extends Omit<ByJournal, 'by'> {
+export interface ByForks extends BySeeds {
   readonly by: 'forks';
 }
 
 /** Simulation of a replica whose database is damaged: `pnpm sim --workload sqlite-damage`. */
-export interface ByDamage extends Omit<ByJournal, 'by'> {
+export interface ByDamage extends BySeeds {
   readonly by: 'damage';
-}
-
-/** Simulation of handlers that cannot finish: `pnpm sim --workload skip`. */
-export interface BySkips extends Omit<ByJournal, 'by'> {
-  readonly by: 'skips';
 }
 
 /** Simulation of one mistake of an operator: `pnpm sim --workload identity`. */
@@ -180,7 +127,7 @@ export interface ByIdentity {
 /** Simulation of one episode of a cluster that manages itself: `pnpm sim --workload platform`. */
 export interface ByPlatform {
   readonly by: 'platform';
-  readonly workload?: OnPlatform;
+  readonly workload?: 'platform-fork';
   readonly episode: EpisodeName;
   readonly given: Partial<Plan>;
 }
@@ -200,7 +147,7 @@ export interface ByOrder {
 }
 
 /** Simulation with the whole check for leftovers at its end. */
-export interface ByLeftovers extends Omit<ByJournal, 'by'> {
+export interface ByLeftovers extends BySeeds {
   readonly by: 'leftovers';
   readonly name: 'kv' | 'hours';
 }
@@ -208,25 +155,17 @@ export interface ByLeftovers extends Omit<ByJournal, 'by'> {
 /** A fixed schedule of one machine or a cluster (../probes.ts). */
 export interface ByProbe {
   readonly by: 'probe';
-  readonly name: ProbeName;
+  readonly name: string;
 }
 
 export type Detector =
-  | ByJournal
-  | ByStrict
-  | ByBank
-  | ByReleases
-  | ByRecipes
-  | ByCallers
   | ByBytes
   | ByBackups
   | BySlots
   | ByVersions
-  | ByPurges
   | ByArchive
   | ByForks
   | ByDamage
-  | BySkips
   | ByIdentity
   | ByPlatform
   | ByCallbacks
@@ -237,7 +176,6 @@ export type Detector =
   | BySimulator
   | ByLaboratory
   | ByModel
-  | BySkipModel
   | ByTranscript
   | ByLeases
   | ByMasters;
@@ -298,13 +236,14 @@ export type Rule =
   | 'locks'
   | 'recipes';
 
-export interface PlantedBug {
+/** The bugs of typed machines have further detectors, which they give as `By`. */
+export interface PlantedBug<By = Detector> {
   readonly rule: Rule;
   /** What a node with this bug does. */
   readonly does: string;
   readonly change: readonly Mutation[];
   /** Tried one after the other until one finds the bug. */
-  readonly detectors: readonly Detector[];
+  readonly detectors: readonly By[];
   /** The bug is found within seconds, so every test run looks for it. */
   readonly sample?: true;
 }
@@ -361,6 +300,9 @@ export const leases = (nemesis?: NemesisName): ByLeases =>
   nemesis === undefined ? { by: 'leases' } : { by: 'leases', nemesis };
 
 export const probe = (name: ProbeName): ByProbe => ({ by: 'probe', name });
+
+/** A probe of packages/typed/verify. The compiler does not know its name here, so verify/test/search.test.ts checks it. */
+export const typedProbe = (name: string): ByProbe => ({ by: 'probe', name });
 
 export const handles = (name: string): string => `packages/handles/src/${name}.ts`;
 export const machine = (name: string): string => `packages/typed/machine/src/${name}.ts`;

@@ -1,7 +1,7 @@
 /** Planted bugs in the comparison of replicas (verify/README.md, "Forks"). */
 
 import type { ProbeName } from '../probes.ts';
-import { machine, engine, probe, type ByForks, type Detector, type PlantedBug } from './bug.ts';
+import { machine, engine, probe, typedProbe, type ByForks, type Detector, type PlantedBug } from './bug.ts';
 
 const simulated: ByForks = {
   by: 'forks',
@@ -87,18 +87,18 @@ export const forkBugs = {
   'release-blamed-on-class': bug(
     'a difference under a release is put down to the class of the process',
     [engine('audits/hashed-machine'), 'if ((this.release ?? 0) > 0) return RELEASED;', ''],
-    'differsDuringDeployment',
-    'otherNodeReplays',
+    typedProbe('differsDuringDeployment'),
+    typedProbe('otherNodeReplays'),
   ),
   'replay-distrusts-disk': bug(
     'a replica whose replay differs under a release gives up its disk, although no other state may come',
     [engine('audits/forks'), "(reloadsReplay || fork.reaction === 'waits')", "fork.reaction === 'waits'"],
-    'otherNodeEverywhere',
+    typedProbe('otherNodeEverywhere'),
   ),
   'release-not-compared': bug(
     'a switch that is void on one replica goes unnoticed',
     [engine('audits/comparison'), 'if (!isAhead) round.mine.push(...machine.releaseRows());', ''],
-    'switchVoidOnOne',
+    typedProbe('switchVoidOnOne'),
   ),
   'ready-before-compared': bug(
     'a node is ready before it has been compared',

@@ -3,7 +3,7 @@
  * 5 and 7).
  */
 
-import { changeKinds } from '@gaios/testkit/sim';
+import { changeKinds } from '@gaios/testkit-base/internal';
 import { core, engine, scheduled, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
 
 const configSm = (name: string): string => `packages/config-sm/src/${name}.ts`;

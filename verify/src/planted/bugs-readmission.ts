@@ -1,6 +1,6 @@
 /** Planted bugs in the return of a replica to a disk that has left its group (invariants M3, M5, M8 and M9). */
 
-import type { Fault } from '@gaios/testkit/sim';
+import type { Fault } from '@gaios/testkit-base/internal';
 import { core, engine, type ByModel, type BySimulator, type PlantedBug } from './bug.ts';
 
 const configSm = (name: string): string => `packages/config-sm/src/${name}.ts`;

@@ -1,6 +1,6 @@
 /** Planted bugs in the agreed time (docs/internals/protocol.md, "Agreed time"). */
 
-import type { Fault, FaultKind } from '@gaios/testkit/sim';
+import type { Fault, FaultKind } from '@gaios/testkit-base/internal';
 import { engine, scheduled, type BySimulator, type Call, type PlantedBug } from './bug.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,7 +1,7 @@
 /** Situations of a cluster that manages itself, which the episodes of the platform reach too rarely. */
 
-import { TestCluster } from '@gaios/testkit/cluster';
-import { StateMachine } from 'gaios';
+import { StateMachine } from 'gaios/engine';
+import { TestCluster } from '../link/typed-link.ts';
 import { expectEqual } from '../harness/probe.ts';
 
 /**

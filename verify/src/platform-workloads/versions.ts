@@ -1,12 +1,12 @@
 /** The workload `versions` on the platform: the first good rollout brings the second version. */
 
+import type { Node } from 'gaios/engine';
 import type { Application } from '../platform/program.ts';
 import { groupIdxsOf } from '../platform/goals.ts';
 import { operate } from '../platform/operator.ts';
 import type { Platform } from '../platform/platform.ts';
 import { Account, AccountWithBonus, checkVersion, encode, SM_ID } from '../versions/account.ts';
 import { agreement } from './agreement.ts';
-import type { Node } from 'gaios';
 
 export const versions = (platform: Platform): Application => {
   const { site, controller } = platform;

@@ -1,8 +1,8 @@
 /** The destination of a run's backups. It never fails, since the workload `archive` tests that. */
 
 import { Writable } from 'node:stream';
+import { DESTINATION, type GivenDestination, type SeriesEntry } from '@gaios/backups/internal';
 import type { Clock } from '@gaios/sm-base';
-import { DESTINATION, type GivenDestination, type SeriesEntry } from 'gaios/internal';
 import { memoryStore } from '../archive/destination.ts';
 
 const EVERY_MS = 15_000;

@@ -1,8 +1,7 @@
 /** A client and the programs' own handles write all the time, and the client holds a lock. */
 
-import { connect, type Client } from '@gaios/client';
-import { Locks, type Lock } from '@gaios/recipes';
 import { GaiosError } from '@gaios/sm-base';
+import { connect, Locks, type Client, type Lock } from '../link/typed-link.ts';
 import { Ledger } from '../identity/ledger.ts';
 import type { Application } from './program.ts';
 import type { Controller } from './controller.ts';

@@ -1,6 +1,6 @@
 /** Creates and stops pods by the rules of a Kubernetes Deployment, and notes what excuses the loss of their volumes. */
 
-import { reconcile, type Strategy } from '@gaios/testkit/internal';
+import { reconcile, type Strategy } from '@gaios/testkit-base/internal';
 import { FIRST_IMAGE, type Image } from './images.ts';
 import { Pod } from './pod.ts';
 import type { Surroundings } from './program.ts';

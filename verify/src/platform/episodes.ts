@@ -1,7 +1,7 @@
 /** What happens to a cluster in a run. Each episode begins with a cluster that is whole, and leaves the healing to it. */
 
-import { violated } from '@gaios/testkit/internal';
-import { autopilotOf } from 'gaios/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import { autopilotOf } from 'gaios/node/internal';
 import { isolate, spoilDns, switchOn } from './faults.ts';
 import { first, groupIdxsOf, healingEndMs, lackOfVoters, spread } from './goals.ts';
 import { votersIn } from './history.ts';

@@ -1,7 +1,7 @@
 /** What a cluster must reach by itself once the faults end (verify/README.md, "A cluster that manages itself"). */
 
 import type { Configuration } from '@gaios/core';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import { describe, votersIn } from './history.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';

@@ -5,7 +5,7 @@
 
 import { formatAddress, GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
-import { ipOf } from '@gaios/testkit/internal';
+import { ipOf } from '@gaios/testkit-base/internal';
 import type { Site } from './site.ts';
 
 /** How long a lookup on this host takes, and whether it then fails. It hangs if the time is infinite. */

@@ -1,8 +1,8 @@
 /** The machines that every run has. Their ids leave room for those of the other workloads. */
 
-import { StrictMachine } from '@gaios/machine';
 import { StateMachine, type Clock } from '@gaios/sm-base';
 import { z } from 'zod';
+import { StrictMachine } from '../link/typed-link.ts';
 import { List } from '../identity/computer.ts';
 
 export class Writes extends List {

@@ -2,8 +2,8 @@
 
 import type { Clock } from '@gaios/sm-base';
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
-import { SeededRandom } from '@gaios/testkit';
-import { MemoryClientNetwork, MemoryDiscovery } from '@gaios/testkit/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import { MemoryClientNetwork, MemoryDiscovery } from '@gaios/testkit-base/internal';
 import { AddressedNetwork, type Endpoint } from '../identity/network.ts';
 import { Forwarding } from '../nat/forwarding.ts';
 import { AddressChecker } from './addresses.ts';

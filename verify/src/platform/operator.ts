@@ -1,7 +1,7 @@
 /** The requests of the platform's operator. */
 
-import { violated } from '@gaios/testkit/internal';
-import type { Node } from 'gaios';
+import { violated } from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
 import type { Image } from './images.ts';
 import type { Platform } from './platform.ts';
 

@@ -1,6 +1,6 @@
 /** What a run of the workload `platform` is made of. All of it follows from the seed. */
 
-import type { SeededRandom } from '@gaios/testkit';
+import type { SeededRandom } from '@gaios/testkit-base';
 import type { ForwardingPlan } from '../nat/forwarding.ts';
 import type { RepairStory } from './recovery/repair-story.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Member } from '@gaios/core';
 import type { GroupWrite } from '@gaios/sm-base';
-import type { Node } from 'gaios';
+import type { Node } from 'gaios/engine';
 import { Bucket } from './bucket.ts';
 import { Callers } from './callers.ts';
 import { Controller } from './controller.ts';

@@ -1,11 +1,11 @@
 /** One run of the user's program: a process that starts a node with `discover`, and knows nothing else about the cluster. */
 
-import { LockMachine } from '@gaios/recipes';
 import type { GroupWrite, LogStorage, StateMachine, Transport } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
-import { MemoryLogStorage } from '@gaios/testkit';
-import { DNS_NAME, type MountedFolder } from '@gaios/testkit/internal';
-import { Node, type NodeOptions } from 'gaios';
+import { MemoryLogStorage } from '@gaios/testkit-base';
+import { DNS_NAME, type MountedFolder } from '@gaios/testkit-base/internal';
+import { Node, type NodeOptions } from 'gaios/engine';
+import { LockMachine } from '../link/typed-link.ts';
 import type { AddressedTransport } from '../identity/network.ts';
 import type { Bucket } from './bucket.ts';
 import { FreezableClock } from './recovery/freezable-clock.ts';

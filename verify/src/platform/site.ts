@@ -1,8 +1,8 @@
 /** What all parts of a run share: time, chance, the trace, and the first failure. */
 
 import { crc32 } from 'node:zlib';
-import { SeededRandom, VirtualClock } from '@gaios/testkit';
-import { violated } from '@gaios/testkit/internal';
+import { SeededRandom, VirtualClock } from '@gaios/testkit-base';
+import { violated } from '@gaios/testkit-base/internal';
 import type { SimulationReport } from '../sim/run.ts';
 import { Tally } from '../harness/run.ts';
 import { drawPlan, withJournals, type Plan } from './plan.ts';

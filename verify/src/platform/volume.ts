@@ -1,8 +1,8 @@
 /** The data folder of a pod. */
 
 import { decodeConcluded } from '@gaios/core';
-import type { MemoryDisk, MemoryVolume } from '@gaios/testkit';
-import { MemoryFolder } from '@gaios/testkit/internal';
+import type { MemoryDisk, MemoryVolume } from '@gaios/testkit-base';
+import { MemoryFolder } from '@gaios/testkit-base/internal';
 import { entriesIn } from './recovery/journal.ts';
 
 /** How a volume has gone out of service. */

@@ -4,8 +4,8 @@
  * operations of a scenario do not apply.
  */
 
-import { SeededRandom } from '@gaios/testkit';
-import type { RunOptions, Scenario } from '@gaios/testkit/sim';
+import { SeededRandom } from '@gaios/testkit-base';
+import type { BaseRunOptions, Scenario } from '@gaios/testkit-base/internal';
 import { NOTHING_ELSE, type WorkloadReport } from '../harness/run.ts';
 import type { Application } from './program.ts';
 import { episodeNames, episodes, journalEpisodeNames, type Episode, type EpisodeName } from './episodes.ts';
@@ -16,7 +16,7 @@ import { Platform } from './platform.ts';
 import { absences, returns } from './recovery/repair-story.ts';
 import { Site } from './site.ts';
 
-export interface PlatformOptions extends Pick<RunOptions, 'print'> {
+export interface PlatformOptions extends Pick<BaseRunOptions, 'print'> {
   /** Overrides what the seed draws. */
   readonly given?: Partial<Plan>;
   /** The episodes, in place of drawn ones. They get further faults only with `hasFaults`. */

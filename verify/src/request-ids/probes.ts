@@ -2,8 +2,8 @@
 
 import { CLIENTS_MAX } from '@gaios/core';
 import { NO_BYTES, StateMachine } from '@gaios/sm-base';
-import type { TestCluster } from '@gaios/testkit/cluster';
-import type { Node } from 'gaios';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
+import type { Node } from 'gaios/engine';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { privateFieldsOf } from '../leftovers/private-fields.ts';
 
@@ -20,7 +20,7 @@ class Count extends StateMachine<number> {
 }
 
 /** Lets so many new clients call that all earlier ones are silent. */
-export const silenceClients = async (cluster: TestCluster, prefix = 'other'): Promise<void> => {
+export const silenceClients = async (cluster: BaseCluster, prefix = 'other'): Promise<void> => {
   for (let first = 0; first < CLIENTS_MAX; first += STEP) {
     const others = Array.from({ length: STEP }, (_, at) =>
       cluster.nodes[0]!.propose(0, NO_BYTES, 0, {

@@ -5,12 +5,19 @@
 
 import { CLIENTS_MAX } from '@gaios/core';
 import { GaiosError, NO_BYTES, type RequestId } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
+import { SeededRandom } from '@gaios/testkit-base';
+import {
+  drawScenario,
+  TOO_LITTLE,
+  violated,
+  type BaseRunOptions,
+  type Outsiders,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
 import { runWithOutsiders } from '../sim/run.ts';
-import { TOO_LITTLE, violated, type Outsiders, type World } from '@gaios/testkit/internal';
-import { drawScenario } from '@gaios/testkit/sim';
 import { encodeKv, KV_SM_ID } from '../sim/kv/machine.ts';
-import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { callAt } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
 
@@ -45,7 +52,7 @@ export const drawRequestIdsScenario = (options: ScenarioOptions): Scenario => {
 
 export const runRequestIds = async (
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  options: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(

@@ -1,9 +1,9 @@
 /** A view of the whole cluster for the checkers of leaders and leases. No node knows as much. */
 
-import type { GroupStatus } from 'gaios';
+import { votersIn, type SimNode, type World } from '@gaios/testkit-base/internal';
+import type { GroupStatus } from 'gaios/engine';
 import type { LagSeen, ReplicaSeen } from './checkers/lag.ts';
 import type { GroupSeen, WorldSeen } from './checkers/leadership.ts';
-import { votersIn, type SimNode, type World } from '@gaios/testkit/internal';
 import { Statuses } from './statuses.ts';
 
 /** The nodes that would find that they hold the lease of a group if they checked now. Paused processes are included. */

@@ -3,13 +3,19 @@
 import zlib from 'node:zlib';
 import type { Member } from '@gaios/core';
 import type { StateMachine } from '@gaios/sm-base';
+import type {
+  Extension,
+  Operator,
+  OperatorParts,
+  Scenario,
+  SimNode,
+  World,
+} from '@gaios/testkit-base/internal';
 import { LogChecker } from './checkers/log.ts';
 import { Readmissions } from './checkers/readmissions.ts';
 import { Mover } from './mover.ts';
-import type { Extension, Operator, OperatorParts, SimNode, World } from '@gaios/testkit/internal';
 import { FinalCheckpointChecks } from './kv/final-checkpoint-checks.ts';
 import { ProtocolChecks } from './protocol-checks.ts';
-import type { Scenario } from '@gaios/testkit/sim';
 import { checkpointMachines, FilesKv, ReplayKv, SnapshotKv } from './kv/checkpoints.ts';
 import { KvFile, KvMachine } from './kv/machine.ts';
 import { KvWorkload } from './kv/workload.ts';

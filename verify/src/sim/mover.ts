@@ -5,14 +5,14 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { Node, TargetMember } from 'gaios';
 import {
   placementOf,
   votersIn,
   type Operator,
   type OperatorParts,
   type SimNode,
-} from '@gaios/testkit/internal';
+} from '@gaios/testkit-base/internal';
+import type { Node, TargetMember } from 'gaios/engine';
 import type { Readmissions } from './checkers/readmissions.ts';
 
 interface Move {

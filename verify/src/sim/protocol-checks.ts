@@ -3,7 +3,17 @@
 import { decodeMembership } from '@gaios/config-sm';
 import { decodePayload, type PeerPayload } from '@gaios/proto';
 import type { ExecuteContext, GroupWrite } from '@gaios/sm-base';
-import type { Node, NodeStatus } from 'gaios';
+import {
+  groupMessagesIn,
+  leaderlessLimitMs,
+  textOfValue,
+  type ChangeEnd,
+  type ChangeRequest,
+  type Observer,
+  type WatchedNode,
+  type World,
+} from '@gaios/testkit-base/internal';
+import type { Node, NodeStatus } from 'gaios/engine';
 import { Changes } from './checkers/changes.ts';
 import { Deletions } from './checkers/deletions.ts';
 import { Joins } from './checkers/joins.ts';
@@ -18,16 +28,6 @@ import type { Readmissions } from './checkers/readmissions.ts';
 import { Shipping } from './checkers/shipping.ts';
 import { AgreedTime } from './checkers/time.ts';
 import { clusterView, holdersOf, lagView } from './cluster-view.ts';
-import {
-  groupMessagesIn,
-  leaderlessLimitMs,
-  textOfValue,
-  type ChangeEnd,
-  type ChangeRequest,
-  type Observer,
-  type WatchedNode,
-  type World,
-} from '@gaios/testkit/internal';
 import { Statuses } from './statuses.ts';
 import { timeFacts } from './time-facts.ts';
 

@@ -3,27 +3,28 @@
  * begin here.
  */
 
-import * as internal from '@gaios/testkit/internal';
-import * as sim from '@gaios/testkit/sim';
+import { EXTENSION, type InternalOptions, type Scenario } from '@gaios/testkit-base/internal';
+import type { SimulationReport as PlainReport } from '@gaios/testkit-base/internal';
+import * as testkit from '../link/typed-link.ts';
 import { RunExtension, type ProtocolCounts } from './extension.ts';
 
-export type SimulationReport = sim.SimulationReport & ProtocolCounts;
+export type SimulationReport = PlainReport & ProtocolCounts;
 
-const extension: internal.InternalOptions = {
-  [internal.EXTENSION]: (scenario, facts) => new RunExtension(scenario, facts),
+const extension: InternalOptions = {
+  [EXTENSION]: (scenario, facts) => new RunExtension(scenario, facts),
 };
 
-export const simulate = <Class extends internal.SimulatedClass>(
-  options: sim.SimulateOptions<Class>,
-): Promise<SimulationReport> => sim.simulate({ ...options, ...extension }) as Promise<SimulationReport>;
+export const simulate = <Class extends testkit.SimulatedClass>(
+  options: testkit.SimulateOptions<Class>,
+): Promise<SimulationReport> => testkit.simulate({ ...options, ...extension }) as Promise<SimulationReport>;
 
-export const runScenario = <Class extends internal.SimulatedClass>(
-  scenario: sim.Scenario,
-  options?: sim.RunOptions<Class>,
+export const runScenario = <Class extends testkit.SimulatedClass>(
+  scenario: Scenario,
+  options?: testkit.RunOptions<Class>,
 ): Promise<SimulationReport> =>
-  sim.runScenario(scenario, { ...options, ...extension }) as Promise<SimulationReport>;
+  testkit.runScenario(scenario, { ...options, ...extension }) as Promise<SimulationReport>;
 
-export const runWithOutsiders = <Class extends internal.SimulatedClass>(
-  ...[scenario, options, ...rest]: Parameters<typeof internal.runWithOutsiders<Class>>
+export const runWithOutsiders = <Class extends testkit.SimulatedClass>(
+  ...[scenario, options, ...rest]: Parameters<typeof testkit.runWithOutsiders<Class>>
 ): Promise<SimulationReport> =>
-  internal.runWithOutsiders(scenario, { ...options, ...extension }, ...rest) as Promise<SimulationReport>;
+  testkit.runWithOutsiders(scenario, { ...options, ...extension }, ...rest) as Promise<SimulationReport>;

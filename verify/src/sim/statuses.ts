@@ -1,7 +1,7 @@
 /** The status of all nodes at one moment. A status is costly, so each node is asked only once. */
 
-import type { GroupStatus, NodeStatus } from 'gaios';
-import type { SimNode } from '@gaios/testkit/internal';
+import type { SimNode } from '@gaios/testkit-base/internal';
+import type { GroupStatus, NodeStatus } from 'gaios/engine';
 
 /** A cache of statuses. It is valid only until a node takes its next step, or gets a call. */
 export class Statuses {

@@ -1,7 +1,7 @@
 /** What the checker of the agreed time needs to know about a simulated cluster. */
 
+import { votersIn, type FaultyWorld, type SimNode, type Watcher } from '@gaios/testkit-base/internal';
 import { isRight, type ClockErrors, type TimeFacts } from './checkers/time.ts';
-import { votersIn, type FaultyWorld, type SimNode, type Watcher } from '@gaios/testkit/internal';
 
 interface World extends FaultyWorld {
   readonly nodes: readonly SimNode[];

@@ -1,7 +1,6 @@
 /** Checks the rules of slots from what callers have seen, and from the logs (verify/README.md, "Slots"). */
 
-import { ownerIn, violated, type Cut } from '@gaios/testkit/internal';
-import type { AllGroups } from '@gaios/testkit/sim';
+import { ownerIn, violated, type AllGroups, type Cut } from '@gaios/testkit-base/internal';
 import {
   ALL,
   applyTo,

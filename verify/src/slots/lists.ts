@@ -5,9 +5,9 @@
 
 import { createHash } from 'node:crypto';
 import { slotOfKey } from '@gaios/handles/internal';
-import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { SnapshotStateMachine } from '@gaios/sm-base';
 import type { ExecuteContext, QueryContext, SlotPage, Snapshot } from '@gaios/sm-base';
+import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite-base';
 
 export const LISTS = 1;
 export const GROUPS = 2;

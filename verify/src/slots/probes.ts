@@ -1,9 +1,9 @@
 /** Fixed schedules for slots. A random run seldom keeps a copy of a value under way for a whole move, and makes no repair. */
 
 import { GaiosError, type ExecuteContext, type SlotPage } from '@gaios/sm-base';
-import { TestCluster } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
-import { repairOf } from 'gaios/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import { repairOf } from 'gaios/node/internal';
+import { TestCluster } from '../link/typed-link.ts';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { SlotChecker } from './checker.ts';
 import { encode, GROUPS, IndexedLists, KEYS, Lists, LISTS, slotOf } from './lists.ts';

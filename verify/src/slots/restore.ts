@@ -5,10 +5,10 @@
  */
 
 import { Writable } from 'node:stream';
-import { CallError, GaiosError, type SmId, type StateMachineHandle } from '@gaios/client';
-import { SeededRandom } from '@gaios/testkit';
-import type { TestCluster } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import { violated } from '@gaios/testkit-base/internal';
+import { CallError, GaiosError, type SmId, type StateMachineHandle } from 'gaios/engine';
+import type { TestCluster } from '../link/typed-link.ts';
 import { onCluster } from '../harness/probe.ts';
 import { restoreInto } from '../harness/restored-disks.ts';
 import { ALL, encode, GROUPS, idsIn, KEYS, Lists, LISTS, slotOf, type Contents } from './lists.ts';

@@ -3,14 +3,28 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bounded, CallError, type Client, type Consistency } from '@gaios/client';
-import type { SmId, StateMachineHandle } from '@gaios/client';
-import { SeededRandom } from '@gaios/testkit';
-import { GaiosError, type Node } from 'gaios';
-import { slotMovesOf } from 'gaios/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import {
+  RollingRestarts,
+  wholeHistory,
+  type BaseRunOptions,
+  type Fault,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
+import {
+  bounded,
+  CallError,
+  GaiosError,
+  type Consistency,
+  type Node,
+  type SmId,
+  type StateMachineHandle,
+} from 'gaios/engine';
+import { slotMovesOf } from 'gaios/node/internal';
+import type { Client } from '../link/typed-link.ts';
 import { runWithOutsiders } from '../sim/run.ts';
-import { RollingRestarts, wholeHistory, type World } from '@gaios/testkit/internal';
-import type { Fault, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { drawBackupsScenario } from '../archive/backups-workload.ts';
 import { Host, hostFaults, openClientPorts } from '../harness/host.ts';
 import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
@@ -71,18 +85,18 @@ const hasSecondVersion = (name: SlotsName, { seed, faults }: Scenario): boolean 
 export const runSlots = async (
   name: SlotsName,
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  options: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-slots-'));
   const databases: SqliteLists[] = [];
-  const stateMachine: RunOptions['stateMachine'] = (_groupIdx, nodeId, disk) => {
+  const stateMachine: BaseRunOptions['stateMachine'] = (_groupIdx, nodeId, disk) => {
     if (name === 'slots') return workload?.machineFor(nodeId) ?? new Lists();
     databases.push(new SqliteLists({ directory: join(folder, `${nodeId}-${disk}`) }));
     return databases.at(-1)!;
   };
   let workload!: Workload;
   try {
-    const checks: RunOptions['workload'] = {
+    const checks: BaseRunOptions['workload'] = {
       operation: () => ({ kind: 'propose', smId: LISTS, values: [] }),
       invariant: (all) => workload.checker.checkRestored(all),
     };

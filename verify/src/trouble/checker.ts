@@ -3,15 +3,15 @@
  * events and the bytes on the wires. The cause says how much time and how many bytes the offered load needs.
  */
 
-import type { TestCluster } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import type { Wires } from './wires.ts';
 
 /** For heartbeats, votes and small calls, in bytes per ms on each wire. */
 const CHATTER = 10;
 
 export class TroubleChecker {
-  readonly #cluster: TestCluster;
+  readonly #cluster: BaseCluster;
   readonly #wires: Wires;
   readonly #tell: (text: string) => void;
   readonly #sinceMs: number;
@@ -20,7 +20,7 @@ export class TroubleChecker {
   calls = 0;
 
   /** Create it when the cluster is calm, just before the trouble begins. */
-  constructor(cluster: TestCluster, wires: Wires, tell: (text: string) => void) {
+  constructor(cluster: BaseCluster, wires: Wires, tell: (text: string) => void) {
     this.#cluster = cluster;
     this.#wires = wires;
     this.#tell = tell;

@@ -3,9 +3,9 @@
  * lose their state, as when those threads end, and have to execute everything again.
  */
 
+import { WATCH_LOSS } from '@gaios/engine/internal';
 import { CLOSE_GROUP, OPEN_GROUP, StateMachine, type Clock } from '@gaios/sm-base';
-import { violated } from '@gaios/testkit/internal';
-import { WATCH_LOSS } from 'gaios/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import { endOf } from '../harness/probe.ts';
 import type { TroubleRun } from './run.ts';
 

@@ -1,7 +1,7 @@
 /** A cause of trouble: the disks fill up. No node may run out of room, and commands must resume when there is room again. */
 
 import { GaiosError, SnapshotStateMachine, StateMachine, type Snapshot } from '@gaios/sm-base';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import type { TroubleRun } from './run.ts';
 
 const KiB = 1024;

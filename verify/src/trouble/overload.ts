@@ -3,10 +3,9 @@
  * A batch of patient calls follows, which must not pay for the callers before it.
  */
 
-import { StrictMachine } from '@gaios/machine';
-import { LockMachine, Locks } from '@gaios/recipes';
 import { StateMachine, type Clock, type GaiosError } from '@gaios/sm-base';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import { LockMachine, Locks, StrictMachine } from '../link/typed-link.ts';
 import { checkRefusal, isRefusal, type Patience } from '../harness/refusals.ts';
 import type { TroubleRun } from './run.ts';
 

@@ -1,6 +1,6 @@
 /** A cause of trouble: links that pass the leader's heartbeats, but not its values. */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import type { TroubleRun } from './run.ts';
 
 const KiB = 1024;

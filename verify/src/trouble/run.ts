@@ -2,9 +2,10 @@
 
 import { crc32 } from 'node:zlib';
 import { StateMachine } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
-import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { violated } from '@gaios/testkit/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import type { TestClusterOptions } from '@gaios/testkit-base/cluster/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import { TestCluster } from '../link/typed-link.ts';
 import { NOTHING_ELSE, Tally, type WorkloadReport } from '../harness/run.ts';
 import { TroubleChecker } from './checker.ts';
 import { Wires } from './wires.ts';

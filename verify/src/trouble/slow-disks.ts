@@ -1,7 +1,7 @@
 /** A cause of trouble: disks whose writes take seconds, or never end, under a light load. */
 
-import { violated } from '@gaios/testkit/internal';
-import type { Node } from 'gaios';
+import { violated } from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
 import type { TroubleRun } from './run.ts';
 
 /** Which disks are slow. A `needed` disk is one without which the nodes that are up have no quorum. */

@@ -3,9 +3,10 @@
  * `WorkerSide` run on this one, on virtual time.
  */
 
+import { systemClock } from '@gaios/engine/internal';
 import { OPEN_GROUP, StateMachine } from '@gaios/sm-base';
-import { VirtualClock } from '@gaios/testkit';
-import { systemClock, ThreadPool } from 'gaios/internal';
+import { VirtualClock } from '@gaios/testkit-base';
+import { ThreadPool } from '@gaios/threads/internal';
 import { endOf, expectEqual } from '../harness/probe.ts';
 import { SimulatedWorker } from '../harness/simulated-worker.ts';
 

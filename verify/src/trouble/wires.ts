@@ -6,7 +6,7 @@
  */
 
 import type { Channel } from '@gaios/sm-base';
-import type { TestCluster } from '@gaios/testkit/cluster';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
 
 export interface Bandwidth {
   readonly bytesPerMs: number;
@@ -31,14 +31,14 @@ class Wire {
   /** All bytes that were given to this wire. */
   carried = 0;
   readonly #bandwidth: () => Bandwidth;
-  readonly #clock: TestCluster['clock'];
+  readonly #clock: BaseCluster['clock'];
   readonly #connections = new Map<string, Waiting[]>();
   /** The connections that have something to send, in the order of their turns. */
   readonly #turns: Waiting[][] = [];
   #busyUntilMs = 0;
   #isFull = false;
 
-  constructor(bandwidth: () => Bandwidth, clock: TestCluster['clock']) {
+  constructor(bandwidth: () => Bandwidth, clock: BaseCluster['clock']) {
     this.#bandwidth = bandwidth;
     this.#clock = clock;
   }
@@ -84,7 +84,7 @@ export class Wires {
   readonly #stuck = new Map<string, (() => void)[]>();
 
   /** Call this before a node starts. Delay and loss remain those of the cluster's network. */
-  constructor({ network, clock }: TestCluster) {
+  constructor({ network, clock }: BaseCluster) {
     const make = network.transport.bind(network);
     network.transport = () => {
       const transport = make();

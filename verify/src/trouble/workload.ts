@@ -3,7 +3,12 @@
  * Everything follows from the seed, so the faults and operations of a scenario do not apply.
  */
 
-import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
+import {
+  drawScenario,
+  type BaseRunOptions,
+  type Scenario,
+  type ScenarioOptions,
+} from '@gaios/testkit-base/internal';
 import type { WorkloadReport } from '../harness/run.ts';
 import { burst } from './burst.ts';
 import { costlyOperations } from './costly-operations.ts';
@@ -36,7 +41,7 @@ export const drawTroubleScenario = (options: ScenarioOptions): Scenario => ({
 
 export const runTrouble = (
   { seed }: Pick<Scenario, 'seed'>,
-  { print, only }: Pick<RunOptions, 'print'> & { readonly only?: Trouble } = {},
+  { print, only }: Pick<BaseRunOptions, 'print'> & { readonly only?: Trouble } = {},
 ): Promise<WorkloadReport> => {
   const run = new TroubleRun(seed, print);
   const drawn = run.random.pick(causeNames);

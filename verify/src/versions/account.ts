@@ -1,7 +1,7 @@
 /** A machine on bytes in two versions. */
 
 import { SnapshotStateMachine, type ExecuteContext, type Slices, type StateContext } from '@gaios/sm-base';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 export const SM_ID = 1;
 

@@ -4,15 +4,21 @@
  */
 
 import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
-import { RollingRestarts, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import {
+  RollingRestarts,
+  violated,
+  type BaseRunOptions,
+  type Outsiders,
+  type Scenario,
+  type World,
+} from '@gaios/testkit-base/internal';
 import { runWithOutsiders } from '../sim/run.ts';
-import type { RunOptions, Scenario } from '@gaios/testkit/sim';
 import { speakAsLastRelease } from '../harness/last-release.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
 
 export const runUpgrade = async (
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  options: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(

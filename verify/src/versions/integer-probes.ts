@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ExecuteContext, QueryContext } from '@gaios/sm-base';
-import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
-import { TestCluster } from '@gaios/testkit/cluster';
+import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite-base';
+import { TestCluster } from '../link/typed-link.ts';
 import { keepClusterVersion } from '../harness/last-release.ts';
 import { expectEqual } from '../harness/probe.ts';
 

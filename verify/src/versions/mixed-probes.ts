@@ -3,12 +3,18 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isRejection } from '@gaios/handles/internal';
+import {
+  isRejectionError,
+  reject,
+  StrictMachine,
+  StrictSqliteMachine,
+  TestCluster,
+} from '../link/typed-link.ts';
 import { decodePayload, encodePayload } from '@gaios/proto';
 import { SMCtx } from '@gaios/sm-base';
-import { SqliteStateMachine, StrictSqliteMachine, type MachineDatabase } from '@gaios/sm-sqlite';
-import type { MemoryNetwork } from '@gaios/testkit';
-import { TestCluster } from '@gaios/testkit/cluster';
-import { isRejection, isRejectionError, reject, StrictMachine } from 'gaios';
+import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite-base';
+import type { MemoryNetwork } from '@gaios/testkit-base';
 import { keepClusterVersion } from '../harness/last-release.ts';
 import { endOf, expectEqual } from '../harness/probe.ts';
 

@@ -1,8 +1,8 @@
 /** The type of a value on a thread, across an upgrade. The simulator has no threads, so the nodes share a simulated one. */
 
 import { StateMachine } from '@gaios/sm-base';
-import { TestCluster } from '@gaios/testkit/cluster';
-import { ThreadPool } from 'gaios/internal';
+import { ThreadPool } from '@gaios/threads/internal';
+import { TestCluster } from '../link/typed-link.ts';
 import { keepClusterVersion, speakAsLastRelease } from '../harness/last-release.ts';
 import { expectEqual } from '../harness/probe.ts';
 import { SimulatedWorker } from '../harness/simulated-worker.ts';

@@ -5,10 +5,18 @@
  */
 
 import { GaiosError, type ExecuteContext } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
-import { RollingRestarts, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { SeededRandom } from '@gaios/testkit-base';
+import {
+  drawScenario,
+  RollingRestarts,
+  violated,
+  type BaseRunOptions,
+  type Outsiders,
+  type Scenario,
+  type ScenarioOptions,
+  type World,
+} from '@gaios/testkit-base/internal';
 import { runWithOutsiders } from '../sim/run.ts';
-import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
 import { Account, AccountWithBonus, checkVersion, encode, SM_ID, type Deposit } from './account.ts';
@@ -22,7 +30,7 @@ export const drawVersionsScenario = (options: ScenarioOptions): Scenario =>
 
 export const runVersions = async (
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  options: Pick<BaseRunOptions, 'print'> = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(

@@ -1,7 +1,7 @@
 /** The calls that each action makes. */
 
-import type { Client } from '@gaios/client';
-import type { Node } from 'gaios';
+import type { Node } from 'gaios/engine';
+import type { Client } from '../link/typed-link.ts';
 import { encode, JOBS, ROWS, STORE, type Operation, type Stage } from './machines.ts';
 import type { Action, Workload } from './world.ts';
 

@@ -1,6 +1,6 @@
 /** The random numbers from which a world is drawn. */
 
-import { SeededRandom } from '@gaios/testkit';
+import { SeededRandom } from '@gaios/testkit-base';
 
 export const rounded = (value: number): number => Number(value.toPrecision(2));
 

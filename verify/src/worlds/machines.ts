@@ -1,7 +1,7 @@
 /** The machines of each group of a world: a store on bytes that takes time, two strict machines, and locks. */
 
-import type { TestCluster } from '@gaios/testkit/cluster';
-import type { StateMachine } from 'gaios';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
+import type { StateMachine } from 'gaios/engine';
 import type { Journal } from './journal.ts';
 import type { Product } from './product.ts';
 import type { World } from './world.ts';
@@ -37,7 +37,7 @@ export interface Stage {
   readonly product: Product;
   readonly world: World;
   readonly journal: Journal;
-  readonly clock: () => TestCluster['clock'];
+  readonly clock: () => BaseCluster['clock'];
 }
 
 /** A Standard Schema that lets everything pass. */

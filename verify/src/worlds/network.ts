@@ -1,10 +1,10 @@
 /** Gives the network of a test cluster the routes and the trouble of a world. */
 
 import type { Channel } from '@gaios/sm-base';
-import type { TestCluster } from '@gaios/testkit/cluster';
+import type { BaseCluster } from '@gaios/testkit-base/cluster/internal';
 import type { Route, Trouble, World } from './world.ts';
 
-type Clock = TestCluster['clock'];
+type Clock = BaseCluster['clock'];
 
 const PACKET_BYTES = 1_400;
 /** A connection has a bottleneck for this long at a time, ms. */
@@ -116,7 +116,7 @@ export class Network {
   #throttledPort: Bottleneck | undefined;
 
   /** Call this before a node starts. */
-  constructor({ network, clientNetwork, clock, nodeIds }: TestCluster, world: World) {
+  constructor({ network, clientNetwork, clock, nodeIds }: BaseCluster, world: World) {
     this.#clock = clock;
     clientNetwork.delayMs = [world.clientDelayMs, 1.05 * world.clientDelayMs];
     for (const from of nodeIds)

@@ -1,6 +1,6 @@
 /** Plays one world on one version, on virtual time. It uses only what the last releases export. */
 
-import type { TestCluster } from '@gaios/testkit/cluster';
+import type { TestCluster } from '../link/typed-link.ts';
 import { WorkloadRun } from './workload.ts';
 import { Journal } from './journal.ts';
 import { machinesOf, STORE, type Stage } from './machines.ts';

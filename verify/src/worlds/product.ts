@@ -3,15 +3,13 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type * as Recipes from '@gaios/recipes';
-import type * as Testkit from '@gaios/testkit';
-import type * as Cluster from '@gaios/testkit/cluster';
-import type * as Gaios from 'gaios';
+import type * as Testkit from '@gaios/testkit-base';
+import type * as Engine from 'gaios/engine';
+import type * as Typed from '../link/typed-link.ts';
 
-export type Product = Pick<typeof Gaios, 'StateMachine' | 'StrictMachine'> &
-  Pick<typeof Recipes, 'LockMachine' | 'Locks'> &
+export type Product = Pick<typeof Engine, 'StateMachine'> &
   Pick<typeof Testkit, 'SeededRandom'> &
-  Pick<typeof Cluster, 'TestCluster'>;
+  Pick<typeof Typed, 'StrictMachine' | 'LockMachine' | 'Locks' | 'TestCluster'>;
 
 const ENTRIES = ['gaios', '@gaios/recipes', '@gaios/testkit', '@gaios/testkit/cluster'];
 

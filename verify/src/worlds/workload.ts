@@ -1,6 +1,6 @@
 /** Makes the calls of one workload at their pace, and counts what becomes of them. */
 
-import type { SeededRandom } from '@gaios/testkit';
+import type { SeededRandom } from '@gaios/testkit-base';
 import { callsOf, type Calling, type Calls, type Limits } from './calls.ts';
 import { RECOVERY_MS, type Tally } from './world.ts';
 

@@ -3,7 +3,7 @@
  * and their results are compared.
  */
 
-import type { TestClusterOptions } from '@gaios/testkit/cluster';
+import type { TestClusterOptions } from '@gaios/testkit-base/cluster/internal';
 
 export interface World {
   readonly seed: number;

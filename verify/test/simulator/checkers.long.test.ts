@@ -9,7 +9,7 @@ import { Calls, Operations, Reads, type ClientCall, type ReadCall } from '@gaios
 import { encodeKv } from '../../src/sim/kv/machine.ts';
 import { KvWorkload } from '../../src/sim/kv/workload.ts';
 import { Leadership, type WorldSeen } from '../../src/sim/checkers/leadership.ts';
-import { leaderlessLimitMs } from '@gaios/testkit/internal';
+import { leaderlessLimitMs } from '@gaios/testkit-base/internal';
 import { Leases } from '../../src/sim/checkers/leases.ts';
 import { LogChecker } from '../../src/sim/checkers/log.ts';
 import { Masters } from '../../src/sim/checkers/masters.ts';

@@ -13,7 +13,7 @@ import {
 } from '@gaios/testkit/sim';
 import { runScenario, type SimulationReport } from '../../src/sim/run.ts';
 import { Shipping } from '../../src/sim/checkers/shipping.ts';
-import type { CheckpointMessage } from '@gaios/testkit/internal';
+import type { CheckpointMessage } from '@gaios/testkit-base/internal';
 import { isFull } from '../../../test/support/share.ts';
 
 const LONG_MS = 300_000;

@@ -8,16 +8,20 @@ import { KvMachine } from '../../src/sim/kv/machine.ts';
 import { KvWorkload } from '../../src/sim/kv/workload.ts';
 import { simulate } from '../../src/sim/run.ts';
 
-const PLAIN_RUN = /import \{[^}]*\b(simulate|runScenario|runWithOutsiders)\b[^}]*\} from '@gaios\/testkit/;
+const PLAIN_RUN =
+  /import \{[^}]*\b(simulate|runScenario|runWithOutsiders)\b[^}]*\} from '(@gaios\/testkit|.*typed-link)/;
 
-test('no search takes its runs from the testkit, where they lack the checkers of consensus; use src/sim/run.ts', () => {
-  const sources = new URL('../../src/', import.meta.url);
-  const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith('.ts'),
-  );
-  expect(files).toContain('sim/run.ts');
-  expect(files.filter((file) => PLAIN_RUN.test(readFileSync(new URL(file, sources), 'utf8')))).toEqual([]);
-});
+test.each(['verify', 'verify/runners', 'packages/typed/verify'])(
+  'no search in %s takes its runs from the testkit, where they lack the checkers of consensus; use src/sim/run.ts',
+  (folder) => {
+    const sources = new URL(`../../../${folder}/src/`, import.meta.url);
+    const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((file) =>
+      file.endsWith('.ts'),
+    );
+    expect(files).not.toEqual([]);
+    expect(files.filter((file) => PLAIN_RUN.test(readFileSync(new URL(file, sources), 'utf8')))).toEqual([]);
+  },
+);
 
 class Counter extends StrictMachine {
   static readonly smId = 1;

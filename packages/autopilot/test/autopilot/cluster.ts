@@ -2,7 +2,7 @@
 
 import { afterEach } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
-import { TestCluster } from '../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 
 export class Counter extends StateMachine {
   smId = 1;

@@ -1,7 +1,7 @@
 /** A `discover` function that asks a registry with a TCP check. */
 
 import { expect, jest, test } from '@jest/globals';
-import { TestCluster } from '../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 import { addressOf, MemoryDiscovery } from '../../../testkit/src/platform/discovery.ts';
 
 test('an empty node opens `listenAddress` although the registry lists nobody yet', async () => {

@@ -17,7 +17,7 @@ const [, REFUND] = /```ts\n(.*?)```/s.exec(page);
 const [SQL, SHOW, CORRECT] = Array.from(page.matchAll(/^gaios (\w.* (?:Bank|Wallet) .*)$/gm), ([, line]) =>
   Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word),
 );
-const ZOD = fileURLToPath(new URL('../../../testkit/node_modules/zod/index.js', import.meta.url));
+const ZOD = fileURLToPath(new URL('../../../typed/testkit/node_modules/zod/index.js', import.meta.url));
 
 const MACHINES = `${IMPORTS}
 import { reject } from 'gaios';

@@ -9,7 +9,7 @@ import { routes } from '../../../operations/src/admin/routes.ts';
 import { AdminServer, type AdminPorts } from '../../../operations/src/admin/server.ts';
 import { LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { text } from '@gaios/test-harness/machines';
-import { TestCluster, type TestClusterOptions } from '../../../testkit/src/cluster.ts';
+import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import type { UnderWay } from '../../../testkit/src/ports/memory-disk.ts';
 import { CliError } from '../../src/failure.ts';
 import { execute, type ExecuteOptions } from '../../src/placement/execute.ts';

@@ -4,7 +4,7 @@
  * It runs on the built code. `GROUP_COUNT` sets another number of groups.
  */
 
-import { TestCluster } from '../../../testkit/dist/cluster.js';
+import { TestCluster } from '../../../typed/testkit/dist/cluster.js';
 import { planRebalance } from '../../dist/placement/plan.js';
 
 const GROUPS = Number(process.env.GROUP_COUNT ?? 1_000);

@@ -6,7 +6,7 @@ import { builtProgram } from '../../../../test/support/built-program.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { findOtherNode } from '../../../../test/support/other-node.ts';
 import { build, project } from '../../../typed/releases/test/project.ts';
-import { eachOption } from '../../../typed/sm-sqlite/test/support/each-option.ts';
+import { eachOption } from '../../../sm-sqlite-base/test/support/each-option.ts';
 import { shop } from './shop.ts';
 
 const LIMIT_MS = 120_000;

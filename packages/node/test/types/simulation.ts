@@ -1,6 +1,6 @@
 /** Compiled by types.long.test.ts, and never run. */
 
-import { simulate } from '../../../testkit/dist/sim/index.js';
+import { simulate } from '../../../typed/testkit/dist/sim/index.js';
 import type { Same } from './rows.js';
 import { Statement, Wallet } from './strict.js';
 

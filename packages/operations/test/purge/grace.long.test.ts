@@ -5,7 +5,7 @@ import { LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { text } from '@gaios/test-harness/machines';
 import { TIMEOUTS } from '../../../checkpoint/src/base/timeouts.ts';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { TestCluster } from '../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 
 const { graceMs } = TIMEOUTS.purge;
 

@@ -4,7 +4,7 @@ import { dirname } from 'node:path/posix';
 import { expect, test } from '@jest/globals';
 import { readFile, writeFile } from '../../../checkpoint/src/base/file-io.ts';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { TestCluster } from '../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 
 class Counter extends StrictMachine {
   static smId = 1;

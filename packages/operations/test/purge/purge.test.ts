@@ -4,7 +4,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
 import { decodeEntry } from '../../../typed/machine/src/index.ts';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { TestCluster } from '../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 import { PurgeMember } from '../../src/purge/member.ts';
 
 const SECOND = 1_000;

@@ -4,7 +4,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
 import { Discovery } from '../../../autopilot/src/discovery/discovery.ts';
 import { autopilotOf, repairOf } from '../../../node/src/node.ts';
-import { TestCluster } from '../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 
 class Counter extends StateMachine {
   smId = 1;

@@ -5,7 +5,7 @@ import { decodeValue } from '@gaios/codec';
 import { keysIn, Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
-import { slotMovesOf } from '../../../node/src/internal.ts';
+import { slotMovesOf } from '../../../node/src/node-internal.ts';
 import { ByteMachine } from '../../src/bytes/byte-machine.ts';
 import { Backend } from '../../src/clients/backend.ts';
 import { KEY, KEYS, ShardsCluster } from './shards-cluster.ts';

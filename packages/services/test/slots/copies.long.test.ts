@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { keysIn, SHARDS, valueOf } from '@gaios/test-harness/shards';
-import { slotMovesOf } from '../../../node/src/internal.ts';
+import { slotMovesOf } from '../../../node/src/node-internal.ts';
 import { KEY, KEYS, ShardsCluster } from './shards-cluster.ts';
 
 const BYTES = KEYS.reduce((sum, key) => sum + valueOf(key, 1).length, 0);

@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { Shards, SHARDS, valueOf } from '@gaios/test-harness/shards';
-import { slotMovesOf } from '../../../node/src/internal.ts';
+import { slotMovesOf } from '../../../node/src/node-internal.ts';
 import { KEY, KEYS, ShardsCluster } from './shards-cluster.ts';
 
 let shards: ShardsCluster;

@@ -15,7 +15,7 @@ export const typedCode = {
 };
 
 /** The key of the method by which a typed machine hands out its replica. Registered, for machines of another copy of Gaios. */
-const REPLICA: unique symbol = Symbol.for('gaios.replica');
+export const REPLICA: unique symbol = Symbol.for('gaios.replica');
 
 /** The part of a typed machine's replica that the console and replays use. */
 export interface TypedReplica {

@@ -302,7 +302,7 @@ async function replayIsAlike(suite: Suite): Promise<void> {
 }
 
 async function resultsArePlain(suite: Suite): Promise<void> {
-  const { encodeResult } = await import('gaios');
+  const { encodeResult } = await import('@gaios/engine/internal');
   for (const [at, result] of (await suite.execute(await suite.make())).entries())
     assert.ok(
       encodeResult(result) !== undefined,

@@ -1,6 +1,6 @@
 /** The platform of a `TestCluster` with `discover`. It starts and stops pods only while a test scales or rolls out. */
 
-import type { Node } from 'gaios';
+import type { Node } from 'gaios/engine';
 import { reconcile, type Deployment } from './deployment.ts';
 import type { MemoryFolder } from './folder.ts';
 

@@ -1,7 +1,7 @@
 /** The connections between clients and nodes, in memory and in virtual time. Like TCP, each keeps its order. */
 
 import type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
-import type { ClientListener } from 'gaios';
+import type { ClientListener } from '@gaios/services/internal';
 import type { SeededRandom } from './seeded-random.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 

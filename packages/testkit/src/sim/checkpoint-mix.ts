@@ -3,7 +3,7 @@
  * the time.
  */
 
-import type { OptionName } from 'gaios';
+import type { OptionName } from 'gaios/engine';
 import type { SeededRandom } from '../ports/seeded-random.ts';
 import type { Shape } from './cluster/shape.ts';
 

@@ -6,7 +6,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { examineTypedDatabase } from '../src/typed-database.ts';
 import { SqliteMachine } from '../src/sqlite-machine.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 

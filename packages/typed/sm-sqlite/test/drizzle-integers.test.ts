@@ -5,7 +5,7 @@ import { eq, max, relations } from 'drizzle-orm';
 import { integer, real, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { decodeValue } from '@gaios/codec';
 import { drizzle } from '../src/drizzle.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

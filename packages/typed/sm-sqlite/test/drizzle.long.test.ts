@@ -7,7 +7,7 @@ import { drizzle as ownDriver } from 'drizzle-orm/better-sqlite3';
 import { alias, blob, integer, real, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { drizzle, migrationsOf } from '../src/drizzle.ts';
 import { isPlainBuilder } from '../src/drizzle/plain-builders.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
 const { eq, sql } = orm;

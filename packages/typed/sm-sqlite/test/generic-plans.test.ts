@@ -5,7 +5,7 @@ import { and, desc, eq, lt } from 'drizzle-orm';
 import { integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { drizzle } from '../src/drizzle.ts';
 import { FREQUENT_RUNS } from '../../../sm-sqlite-base/src/sql/generic-plans.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { statementsOf } from './support/statements.ts';
 import { StrictLog } from './support/strict-log.ts';
 

@@ -3,7 +3,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { contextOf } from '@gaios/sm-base/internal';
 import { SqliteStateMachine } from '../src/index.ts';
-import { Bench, bytes } from './support/numbers.ts';
+import { Bench, bytes } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { needs } from '../../../../test/support/needs.ts';
 import { MIGRATIONS } from '@gaios/sm-base/internal';
-import { Bench, Numbers } from './support/numbers.ts';
+import { Bench, Numbers } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
 import { StrictLog } from './support/strict-log.ts';
 

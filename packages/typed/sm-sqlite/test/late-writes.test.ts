@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { encodeValue } from '@gaios/codec';
 import { afterEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { statementsOf } from './support/statements.ts';
 import { errorOf, sessionOn, StrictLog } from './support/strict-log.ts';
 

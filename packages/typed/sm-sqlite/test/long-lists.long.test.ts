@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { inArray } from 'drizzle-orm';
 import { integer, sqliteTable } from 'drizzle-orm/sqlite-core';
 import { drizzle } from '../src/drizzle.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

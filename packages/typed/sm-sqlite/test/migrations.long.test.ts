@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { SqliteMachine } from '../src/sqlite-machine.ts';
-import { Bench, FIRST_STEPS } from './support/numbers.ts';
+import { Bench, FIRST_STEPS } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

@@ -4,8 +4,8 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { toSettings } from '../../../sm-sqlite-base/src/base/settings.ts';
 import { openConnection } from '../../../sm-sqlite-base/src/database/connection.ts';
 import { CONNECTION_OPTIONS } from '../../../sm-sqlite-base/src/sqlite-state-machine.ts';
-import { eachOption } from './support/each-option.ts';
-import { Bench } from './support/numbers.ts';
+import { eachOption } from '../../../sm-sqlite-base/test/support/each-option.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
 
 const bench = new Bench();

@@ -1,16 +1,10 @@
-/** The tests of checkpoints, purges and migrations again, with bigints, the smallest cache and a limit of size. */
+/** The tests of purges and migrations again, with other options. */
 
-import { settingRows } from '../../../sm-sqlite-base/src/base/settings.ts';
-import { Bench } from './support/numbers.ts';
+import { OTHER_OPTIONS } from '../../../sm-sqlite-base/test/support/each-option.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 
-Bench.options = {
-  safeIntegers: true,
-  databaseBytesMax: 2 ** 28,
-  cacheBytes: settingRows.cacheBytes.min,
-};
+Bench.options = OTHER_OPTIONS;
 
-await import('./checkpoints.long.test.ts');
-await import('./pinned.test.ts');
 await import('./purge.long.test.ts');
 await import('./migrations.long.test.ts');
 await import('./large-migrations.test.ts');

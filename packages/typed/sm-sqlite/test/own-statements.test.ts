@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { MemoryTable } from '../../machine/src/memory/memory-table.ts';
 import { SqliteStore } from '../src/tables/sqlite-store.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { statementsOf } from './support/statements.ts';
 import { errorOf, sessionOn, StrictLog } from './support/strict-log.ts';
 

@@ -6,7 +6,7 @@ import { CONTENTS, inSlices } from '@gaios/sm-base';
 import { afterEach, expect, test } from '@jest/globals';
 import { share } from '../../../../test/support/share.ts';
 import { reject } from '../../../node/src/index.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

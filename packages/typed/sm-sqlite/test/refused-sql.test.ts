@@ -6,7 +6,7 @@ import { featuresOf } from '@gaios/machine/internal';
 import { SqliteStateMachine } from '../src/index.ts';
 import { SqliteMachine } from '../src/sqlite-machine.ts';
 import { UserDatabase } from '../../../sm-sqlite-base/src/sql/user-database.ts';
-import { at, Bench, bytes } from './support/numbers.ts';
+import { at, Bench, bytes } from '../../../sm-sqlite-base/test/support/numbers.ts';
 
 const bench = new Bench();
 afterEach(() => bench.end());

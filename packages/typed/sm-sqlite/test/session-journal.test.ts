@@ -6,7 +6,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { STATE_FILES } from '@gaios/sm-base/internal';
 import { SessionJournal } from '../src/sql/session-journal.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { errorOf, sessionOn, StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

@@ -13,7 +13,7 @@ import {
 import { openSnapshot } from '../../../sm-sqlite-base/src/database/connection.ts';
 import { DatabaseFile } from '../../../sm-sqlite-base/src/database/database-file.ts';
 import { PURGE } from '../../../sm-sqlite-base/src/sqlite-state-machine.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

@@ -17,7 +17,7 @@ const { openSnapshot } = await import('../../../sm-sqlite-base/src/database/conn
 const { walBytesOf } = await import('../../../sm-sqlite-base/src/database/reader-admission.ts');
 const { StrictSqliteMachine } = await import('../src/index.ts');
 const { snapshotViews } = await import('../src/snapshot-views.ts');
-const { at, Bench, failureOf } = await import('./support/numbers.ts');
+const { at, Bench, failureOf } = await import('../../../sm-sqlite-base/test/support/numbers.ts');
 
 const bench = new Bench();
 afterEach(() => {

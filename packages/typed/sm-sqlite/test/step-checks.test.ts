@@ -1,8 +1,8 @@
 /** Steps that succeed, but lose a trigger or are only a comment. */
 
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { TestMachines } from '../../../testkit/src/machines.ts';
-import { Bench } from './support/numbers.ts';
+import { TestMachines } from '../../testkit/src/machines.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
 import { StrictLog } from './support/strict-log.ts';
 

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { SqliteMachine } from '../src/sqlite-machine.ts';
 import { Statements } from '../../../sm-sqlite-base/src/database/statements.ts';
-import { at, Bench, bytes } from './support/numbers.ts';
+import { at, Bench, bytes } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

@@ -5,7 +5,7 @@ import { eq, exists, inArray } from 'drizzle-orm';
 import { integer, sqliteTable } from 'drizzle-orm/sqlite-core';
 import { reject } from '../../../node/src/index.ts';
 import { drizzle } from '../src/drizzle.ts';
-import { Bench } from './support/numbers.ts';
+import { Bench } from '../../../sm-sqlite-base/test/support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();

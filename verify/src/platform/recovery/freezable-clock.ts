@@ -1,7 +1,7 @@
 /** The clock of a process that can be frozen. Time goes on, and whatever has become due runs when the process thaws. */
 
 import type { Timer } from '@gaios/sm-base';
-import { ClockView } from '@gaios/testkit';
+import { ClockView } from '@gaios/testkit-base';
 
 export class FreezableClock extends ClockView {
   #held: (() => void)[] | undefined;

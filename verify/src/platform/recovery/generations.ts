@@ -4,7 +4,7 @@
  */
 
 import type { Configuration } from '@gaios/core';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import { Contacts } from './contacts.ts';
 import { votersIn } from '../history.ts';
 import { entriesIn } from './journal.ts';

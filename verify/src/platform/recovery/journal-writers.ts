@@ -3,8 +3,8 @@
  * Checks what becomes of those entries (verify/README.md, "A cluster that manages itself").
  */
 
-import { violated } from '@gaios/testkit/internal';
-import type { Node } from 'gaios';
+import { violated } from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
 import type { Generations } from './generations.ts';
 import { entryOf, JOURNAL } from './journal.ts';
 import type { Observed } from './observed.ts';

@@ -1,6 +1,6 @@
 /** Episodes in which an image has an ordinary bug: it throws nothing, and only the hash of its state shows the damage. */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import { groupIdxsOf } from '../goals.ts';
 import { votersIn } from '../history.ts';
 import type { Image } from '../images.ts';

@@ -1,6 +1,6 @@
 /** Episodes in which a group loses its quorum, and the operator repairs it online without knowing whether the hosts return. */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 import { isolate, switchOn } from '../faults.ts';
 import { groupIdxsOf, settle, spread } from '../goals.ts';
 import { votersIn } from '../history.ts';

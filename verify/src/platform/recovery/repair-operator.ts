@@ -1,7 +1,7 @@
 /** An operator in a hurry, who has `gaios repair online`, confirms whatever it offers, and restarts what it names. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { repairOf } from 'gaios/internal';
+import { repairOf } from 'gaios/node/internal';
 import type { Platform } from '../platform.ts';
 import type { Pod } from '../pod.ts';
 import type { Program } from '../program.ts';

@@ -1,6 +1,6 @@
 /** How a lost quorum and its online repair go. */
 
-import type { SeededRandom } from '@gaios/testkit';
+import type { SeededRandom } from '@gaios/testkit-base';
 
 export const absences = ['dead', 'frozen', 'cut off'] as const;
 

@@ -7,8 +7,8 @@
 
 import type { Target } from '@gaios/config-sm';
 import type { Member } from '@gaios/core';
-import type { MembershipOperation, ProgressEvent } from 'gaios';
-import { violated, type AppliedChange, type ChangeEnd } from '@gaios/testkit/internal';
+import { violated, type AppliedChange, type ChangeEnd } from '@gaios/testkit-base/internal';
+import type { MembershipOperation, ProgressEvent } from 'gaios/engine';
 import type { LogChecker } from './log.ts';
 
 export interface ChangeCall {

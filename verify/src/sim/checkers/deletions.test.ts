@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
+import { ExpectedFailures } from '@gaios/testkit-base/internal';
 import { expect, test } from '@jest/globals';
-import type { Node } from 'gaios';
-import { ExpectedFailures } from '@gaios/testkit/internal';
+import type { Node } from 'gaios/engine';
 import { Deletions } from './deletions.ts';
 import { Shipping } from './shipping.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import type { GroupWrite } from '@gaios/sm-base';
-import type { Node } from 'gaios';
-import { violated, type CheckpointWatcher, type WatchedNode } from '@gaios/testkit/internal';
+import { violated, type CheckpointWatcher, type WatchedNode } from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
 import { checkLastCopy } from './last-copy.ts';
 import type { LogChecker } from './log.ts';
 import type { Shipping } from './shipping.ts';

@@ -4,7 +4,7 @@
  */
 
 import { boundStorage, isInitial, membersOf, votersOf, type Configuration, type Message } from '@gaios/core';
-import { violated, type AppliedChange } from '@gaios/testkit/internal';
+import { violated, type AppliedChange } from '@gaios/testkit-base/internal';
 import type { LogChecker } from './log.ts';
 import type { OpenDisk } from './readmissions.ts';
 

@@ -3,7 +3,7 @@
  * cluster. That leaders do not change too often is checked in leadership.ts.
  */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 export interface ReplicaSeen {
   readonly nodeId: number;

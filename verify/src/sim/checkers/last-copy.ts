@@ -1,6 +1,6 @@
 /** Checks that no node deletes the last copy of anything that was chosen (verify/README.md, "Deletions"). */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 export interface CopyDisk {
   /** The instances of the checkpoints that survive any crash. */

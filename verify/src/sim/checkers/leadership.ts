@@ -4,7 +4,7 @@
  * keep deposing each other, and no member may keep following a node that has stopped leading (O27).
  */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 export interface GroupSeen {
   readonly groupIdx: number;

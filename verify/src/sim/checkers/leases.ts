@@ -2,7 +2,7 @@
  * Checks after every event that no two nodes hold the lease of a group at the same moment of true time (invariant O7).
  */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 export class Leases {
   readonly #holders = new Map<number, number>();

@@ -14,8 +14,8 @@ import {
   type Message,
 } from '@gaios/core';
 import { decodeBatch, type GroupMeta, type GroupWrite, type LogRecord } from '@gaios/sm-base';
+import { ChosenLog, hasIn, violated, type Mirror } from '@gaios/testkit-base/internal';
 import { LabViolation, LabWatch, textOf } from '../../lab/checker.ts';
-import { ChosenLog, hasIn, violated, type Mirror } from '@gaios/testkit/internal';
 import { checkNeighbours } from './neighbours.ts';
 
 /** Continues a checksum with a value. */

@@ -3,7 +3,7 @@
  * order, and all processes must be told the same.
  */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 export class Masters {
   /** The master of each version, by group and version. */

@@ -5,9 +5,9 @@
  */
 
 import type { Configuration } from '@gaios/core';
-import type { NodeAddress } from 'gaios';
+import { textOfMembers, violated } from '@gaios/testkit-base/internal';
+import type { NodeAddress } from 'gaios/engine';
 import type { LogChecker } from './log.ts';
-import { textOfMembers, violated } from '@gaios/testkit/internal';
 
 /** What a callback must report: the members of both sides, with every voter of either side as a voter. */
 export const bothSides = ({

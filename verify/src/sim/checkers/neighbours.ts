@@ -4,7 +4,7 @@
  */
 
 import type { Configuration, Member } from '@gaios/core';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 const votersAmong = (members: readonly Member[]): Member[] => members.filter(({ role }) => role === 'voter');
 

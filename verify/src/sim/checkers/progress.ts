@@ -3,8 +3,8 @@
  * learned or executed.
  */
 
-import type { GroupStatus } from 'gaios';
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
+import type { GroupStatus } from 'gaios/engine';
 
 const rising = ['ballot', 'chosenUpTo', 'executedUpTo', 'minChosen'] as const;
 

@@ -4,7 +4,7 @@
  */
 
 import { boundStorage, quorumSystem, votersOf, type Message, type MessageKind } from '@gaios/core';
-import { violated, type AppliedChange } from '@gaios/testkit/internal';
+import { violated, type AppliedChange } from '@gaios/testkit-base/internal';
 import type { LogChecker } from './log.ts';
 
 /** A disk, and the process that has opened it. */

@@ -4,7 +4,7 @@
  * sender must keep its log behind the checkpoint until the receiver has caught up.
  */
 
-import { violated, type CheckpointMessage } from '@gaios/testkit/internal';
+import { violated, type CheckpointMessage } from '@gaios/testkit-base/internal';
 
 /** A process that sends or receives. */
 export interface Shipper {

@@ -4,7 +4,7 @@
  * still. All this holds while monotonic clocks keep their bound. operations.ts checks that it never goes back.
  */
 
-import { violated } from '@gaios/testkit/internal';
+import { violated } from '@gaios/testkit-base/internal';
 
 /** The most by which a wall clock has been wrong so far, in each direction. */
 export interface ClockErrors {

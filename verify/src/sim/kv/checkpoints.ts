@@ -11,9 +11,9 @@ import {
   type FileSystem,
   type Snapshot,
 } from '@gaios/sm-base';
+import type { CheckpointKind, CheckpointPlan } from '@gaios/testkit-base/internal';
 import { KvMachine } from './machine.ts';
 import { KvFile, KvState } from './state.ts';
-import type { CheckpointKind, CheckpointPlan } from '@gaios/testkit/internal';
 
 /** What the machines of one process can access. */
 export interface KvHost {

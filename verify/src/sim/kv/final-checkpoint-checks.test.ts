@@ -1,10 +1,10 @@
 /** At the end of a run, every stored checkpoint is whole, or is damaged and reading it reveals the damage. */
 
-import { beforeEach, expect, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
-import { SeededRandom } from '@gaios/testkit';
+import { SeededRandom } from '@gaios/testkit-base';
+import { SimDisk, type World } from '@gaios/testkit-base/internal';
+import { beforeEach, expect, test } from '@jest/globals';
 import { FinalCheckpointChecks } from './final-checkpoint-checks.ts';
-import { SimDisk, type World } from '@gaios/testkit/internal';
 
 const OLD = '000000000000004-a';
 const WANTED = '000000000000009-b';

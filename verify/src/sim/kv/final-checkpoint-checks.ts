@@ -4,9 +4,15 @@
  * damaged checkpoint may remain until somebody needs it, but no node may take it for whole.
  */
 
-import type { Node } from 'gaios';
-import { SimViolation } from '@gaios/testkit/sim';
-import { hashOf, violated, type CheckpointPlan, type SimNode, type World } from '@gaios/testkit/internal';
+import {
+  hashOf,
+  SimViolation,
+  violated,
+  type CheckpointPlan,
+  type SimNode,
+  type World,
+} from '@gaios/testkit-base/internal';
+import type { Node } from 'gaios/engine';
 import { KvState } from './state.ts';
 
 /** Time until the operator repeats its request, ms. */

@@ -2,7 +2,7 @@
  * The state of the simulator's key-value machines: a map from text keys to text values, with a digest and an encoding.
  */
 
-import { Hash53 } from '@gaios/testkit/internal';
+import { Hash53 } from '@gaios/testkit-base/internal';
 
 /** `id` makes the bytes of every proposal unique. */
 export type KvOperation =

@@ -1,15 +1,15 @@
 /** The calls of the key-value machines, and the check of their results. */
 
-import type { SeededRandom } from '@gaios/testkit';
-import type {
-  ClientCall,
-  ExecutedOperation,
-  Workload,
-  WorkloadConsistency,
-  WorkloadOperation,
-} from '@gaios/testkit/sim';
+import type { SeededRandom } from '@gaios/testkit-base';
+import {
+  violated,
+  type ClientCall,
+  type ExecutedOperation,
+  type Workload,
+  type WorkloadConsistency,
+  type WorkloadOperation,
+} from '@gaios/testkit-base/internal';
 import { checkLinearizable, type HistoryEntry, type Model } from '../checkers/linearizability.ts';
-import { violated } from '@gaios/testkit/internal';
 import { applyKv, decodeKv, encodeKv, KV_SM_ID, type KvOperation } from './machine.ts';
 
 /** An operation on the register behind one key. */

@@ -3,9 +3,9 @@
  */
 
 import { EventEmitter } from 'node:events';
-import { describe, expect, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
-import type { Node } from 'gaios';
+import { describe, expect, test } from '@jest/globals';
+import type { Node } from 'gaios/engine';
 import type { FailureCause } from './expected-failures.ts';
 import { CheckpointWatcher } from './checkpoint-watcher.ts';
 

@@ -5,7 +5,7 @@
 
 import { GaiosError, type Logger } from '@gaios/sm-base';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
-import type { Node, NodeEvents } from 'gaios';
+import type { Node, NodeEvents } from 'gaios/engine';
 import { SimViolation } from '../checkers/violation.ts';
 import { ExpectedFailures, type FailureCause } from './expected-failures.ts';
 import type { WatchedNode } from './observer.ts';

@@ -11,7 +11,7 @@ import {
   type ProposeResult,
   type ReadOptions,
   type ReadResult,
-} from 'gaios';
+} from 'gaios/engine';
 import { SeededRandom } from '../../ports/seeded-random.ts';
 import { isOfMove } from '../checkers/calls.ts';
 import type { ReadCall } from '../checkers/reads.ts';

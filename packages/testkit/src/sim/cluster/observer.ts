@@ -3,7 +3,7 @@
 import type { Member } from '@gaios/core';
 import type { PeerPayload } from '@gaios/proto';
 import type { ExecuteContext, GroupWrite } from '@gaios/sm-base';
-import type { ChangeOptions, MembershipOperation, GroupStatus, Node, NodeStatus } from 'gaios';
+import type { ChangeOptions, MembershipOperation, GroupStatus, Node, NodeStatus } from 'gaios/engine';
 import type { SimDisk } from '../machine/disk.ts';
 
 /** The parts of a machine and its present incarnation that are watched. */

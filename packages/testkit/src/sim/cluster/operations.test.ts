@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { MembershipOperation } from 'gaios';
+import type { MembershipOperation } from 'gaios/engine';
 import { targetIn } from './operations.ts';
 
 const address = 'any:1';

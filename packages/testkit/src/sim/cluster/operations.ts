@@ -2,8 +2,8 @@
  * For each kind of membership operation, the method of `Node` that performs it, and the members that result from it.
  */
 
-import type { ChangedMembership, ChangeOptions, MembershipOperation, Node, TargetMember } from 'gaios';
 import { placementOf } from '@gaios/engine/internal';
+import type { ChangedMembership, ChangeOptions, MembershipOperation, Node, TargetMember } from 'gaios/engine';
 
 type OperationOf<K extends MembershipOperation['kind']> = Extract<MembershipOperation, { kind: K }>;
 type Members = readonly TargetMember[];

@@ -4,7 +4,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { ChangedMembership, ChangeOptions, MembershipOperation, Node, NodeEvents } from 'gaios';
+import type { ChangedMembership, ChangeOptions, MembershipOperation, Node, NodeEvents } from 'gaios/engine';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import { callOf, joiningIn, leavingIn, targetIn } from './operations.ts';

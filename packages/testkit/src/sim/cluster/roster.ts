@@ -5,7 +5,7 @@
  */
 
 import { boundStorage, votersOf, type Configuration } from '@gaios/core';
-import type { NodeAddress } from 'gaios';
+import type { NodeAddress } from 'gaios/engine';
 import type { ChosenLog } from './chosen-log.ts';
 import type { SimNode } from './sim-node.ts';
 

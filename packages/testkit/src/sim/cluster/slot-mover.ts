@@ -1,7 +1,7 @@
 /** The operator who moves slots. It prefers those that clients have just used, so that calls and moves meet. */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { Node } from 'gaios';
+import type { Node } from 'gaios/engine';
 import { SimViolation } from '../checkers/violation.ts';
 import type { SimNode } from './sim-node.ts';
 import type { Watcher } from './watcher.ts';

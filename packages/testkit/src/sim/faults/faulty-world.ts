@@ -4,18 +4,17 @@
  */
 
 import type { Configuration } from '@gaios/core';
+import type { ClientListener, ClientsOptions } from '@gaios/services/internal';
 import type { Clock, FileSystem, Slices, StateMachine } from '@gaios/sm-base';
 import type {
   ChangeOptions,
-  ClientListener,
-  ClientsOptions,
   GroupStatus,
   Membership,
   MembershipOperation,
   Node,
   NodeAddress,
   NodeOptions,
-} from 'gaios';
+} from 'gaios/engine';
 import type { CommitFault, MemoryDisk, UnderWay } from '../../ports/memory-disk.ts';
 import type { MemoryVolume } from '../../ports/memory-files.ts';
 import type { LinkBehaviour } from '../../ports/memory-transport.ts';

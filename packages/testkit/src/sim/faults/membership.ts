@@ -4,7 +4,7 @@
  * A row derives its random choices from `amount`.
  */
 
-import type { ChangeOptions, MembershipOperation, TargetMember } from 'gaios';
+import type { ChangeOptions, MembershipOperation, TargetMember } from 'gaios/engine';
 import { SeededRandom } from '../../ports/seeded-random.ts';
 import { drawNodes, type FaultPlan, type FaultRow, type FaultyWorld } from './fault.ts';
 import type { ChangeRequest, FaultyNode } from './faulty-world.ts';

@@ -1,6 +1,6 @@
 /** Everything that one machine has for checkpoints: the files port of its process, and the faults that affect it. */
 
-import type { GroupStatus } from 'gaios';
+import type { GroupStatus } from 'gaios/engine';
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';

@@ -1,6 +1,6 @@
 /** A proposal and then a linearizable read, at one node and in one group. Each is repeated until it succeeds. */
 
-import type { Node } from 'gaios';
+import type { Node } from 'gaios/engine';
 import type { SimNode } from '../cluster/sim-node.ts';
 
 export class Probe {

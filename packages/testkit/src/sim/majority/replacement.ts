@@ -1,6 +1,6 @@
 /** An operator who replaces the members outside a majority, while their faults last. Without a spare machine, they are only removed. */
 
-import type { MembershipOperation } from 'gaios';
+import type { MembershipOperation } from 'gaios/engine';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { World } from './world.ts';
 

@@ -4,7 +4,7 @@
  * change any other.
  */
 
-import type { Node } from 'gaios';
+import type { Node } from 'gaios/engine';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { ExecutedOperation } from '../checkers/operations.ts';
 

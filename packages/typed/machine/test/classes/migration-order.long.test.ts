@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@gaios/testkit';
 import { share } from '../../../../../test/support/share.ts';
 import { StrictMachine } from '../../../../node/src/index.ts';
-import { Bench } from '../../../sm-sqlite/test/support/numbers.ts';
+import { Bench } from '../../../../sm-sqlite-base/test/support/numbers.ts';
 import { ReleasedLog, withSteps } from '../../../sm-sqlite/test/support/released-log.ts';
 import { StrictLog } from '../../../sm-sqlite/test/support/strict-log.ts';
 

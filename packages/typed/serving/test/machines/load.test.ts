@@ -5,7 +5,7 @@ import { start } from '@gaios/test-harness/kinds';
 import { MemoryNumbers } from '@gaios/test-harness/strict';
 import { LoadMeter } from '../../../../services/src/machines/load/load-meter.ts';
 import { MachineServices } from '../../../../services/src/serving/machine-services.ts';
-import { accountsOn, authenticate, tokenOf } from '../../../../services/test/clients/users.ts';
+import { accountsOn, authenticate, tokenOf } from '../clients/users.ts';
 
 afterEach(() => jest.restoreAllMocks());
 

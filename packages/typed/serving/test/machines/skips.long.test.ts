@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { TestCluster } from '../../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-skips-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

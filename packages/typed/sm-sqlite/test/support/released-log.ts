@@ -4,7 +4,7 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf } from '@gaios/machine';
 import { unchecked } from '../../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../src/index.ts';
-import { at, Bench } from './numbers.ts';
+import { at, Bench } from '../../../../sm-sqlite-base/test/support/numbers.ts';
 
 const classes = [];
 

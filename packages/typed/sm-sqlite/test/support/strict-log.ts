@@ -5,7 +5,7 @@ import { encodeEntry, nonceOf, replicaOf } from '@gaios/machine';
 import { delayCommits } from '@gaios/sm-base/internal';
 import { unchecked } from '../../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../src/index.ts';
-import { at, Bench } from './numbers.ts';
+import { at, Bench } from '../../../../sm-sqlite-base/test/support/numbers.ts';
 
 const CLOCK = {
   setTimer: (delayMs, callback) => {
