@@ -11,16 +11,18 @@ import { changedKeys, entryVersionOf, REVISION, revisionOf, SQL_REVISION } from 
 import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 import {
-  ASK_AGAIN_MS,
   nodesInWords,
+  nodesWhere,
   OWN_WORK,
+  withoutSilent,
   type Code,
   type Decision,
   type NodeAnswer,
   type NodeRequest,
+  type Survey,
 } from '@gaios/services/internal';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../machines/key-groups.ts';
-import { codeFor, commonCommands, hasVersion, type Survey } from '../machines/peer-code.ts';
+import { codeFor, commonCommands, hasVersion } from '../machines/peer-code.ts';
 import { hasManualUpgrade, Upgrader, type Called } from '../machines/upgrader.ts';
 import { KEPT_FACTOR, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { identityOf } from '../machines/trials/upgrade-trials.ts';
@@ -35,7 +37,7 @@ export class Upgrades extends Upgrader {
   #recorded: { readonly definition: Definition; readonly commands: ReadonlySet<string> } | undefined;
   /** The newest version is in force, with all of its commands, under the newest rules. */
   #isSettled = false;
-  #recording: Promise<Survey> | undefined;
+  #recording: Promise<Survey<Code>> | undefined;
   #led = false;
   #pending: PendingUpgrade | undefined;
   #leaving: Promise<void> | undefined;
@@ -186,12 +188,12 @@ export class Upgrades extends Upgrader {
       if (this.#recorded?.definition !== definition) this.#readRecord(definition);
       this.#isSettled = this.#next === undefined && !this.#hasNewCommands(definition) && !this.#hasOldRules;
     } else if (this.machine.isBegun) return;
-    if (!this.#isSettled && !this.isAdvancing && this.heapIndex < 0) this.wait();
+    if (!this.#isSettled && !this.timer.isAttempting && !this.timer.isSet) this.timer.set();
   }
 
   peerUp(): void {
-    this.waitMs = ASK_AGAIN_MS.min;
-    if (this.heapIndex >= 0) this.wait();
+    this.timer.resetWait();
+    if (this.timer.isSet) this.timer.set();
   }
 
   protected schedule(): void {
@@ -200,7 +202,7 @@ export class Upgrades extends Upgrader {
 
   stop(): void {
     this.#isSettled = true;
-    this.machine.shared.deadlines.remove(this);
+    this.timer.cancel();
   }
 
   status(): Partial<MachineStatus> {
@@ -244,7 +246,7 @@ export class Upgrades extends Upgrader {
     const { shared, facts, replica, isBegun } = this.machine;
     // The first call may come while a voter is down (`proposeFirstVersion`).
     if (!isBegun && replica.versions.all.some(isManual))
-      await shared.peerCode.meet(facts, votersOf(group.view.configuration));
+      await shared.peerCode.meet(replica, facts, votersOf(group.view.configuration));
     // An upgrade that this node leaves to an operator may wait for weeks, and the group is to stay silent meanwhile.
     if (this.#assess(next, new Map()).isHeld) return;
     // No call is served until the old class is left, so that waits for no leader, and for no voter or group that is down.
@@ -260,7 +262,7 @@ export class Upgrades extends Upgrader {
       if (!(error instanceof GaiosError) || !(error.code === 'MACHINE_MIGRATION_FAILED' || isRefusal(error)))
         throw error;
       this.#pending = { ...this.#pending, error: reasonOf(error) };
-      this.waitMs = ASK_AGAIN_MS.max;
+      this.timer.maximizeWait();
 
       if (earlier === undefined)
         shared.telemetry.log('error', 'a machine cannot be upgraded', { ...facts, error });
@@ -314,7 +316,7 @@ export class Upgrades extends Upgrader {
   /** Resolves with a group if it has proposed nothing, because that group cannot make its trial. */
   async #upgrade(
     next: Definition,
-    survey: Survey,
+    survey: Survey<Code>,
     options: AttemptOptions,
     isOrdered = false,
   ): Promise<number | undefined> {
@@ -359,8 +361,8 @@ export class Upgrades extends Upgrader {
   }
 
   /** Records the commands that all voters have. Returns what they have answered. */
-  #record(definition: Definition): Promise<Survey> {
-    const record = async (): Promise<Survey> => {
+  #record(definition: Definition): Promise<Survey<Code>> {
+    const record = async (): Promise<Survey<Code>> => {
       const survey = await this.#survey();
       const commands = commonCommands([...survey.values()], definition).filter(
         (name) => !this.#isRecorded(definition, name),
@@ -373,13 +375,13 @@ export class Upgrades extends Upgrader {
   }
 
   /** Asks the voters which code they have. Those in `without` are left out if they do not answer. */
-  async #survey(without: readonly number[] = []): Promise<Survey> {
+  async #survey(without: readonly number[] = []): Promise<Survey<Code>> {
     const { shared, replica, facts, group } = this.machine;
     const survey = await shared.peerCode.survey(replica, facts, votersOf(group.view.configuration));
-    return new Map([...survey].filter(([nodeId, code]) => code !== undefined || !without.includes(nodeId)));
+    return withoutSilent(survey, (nodeId) => without.includes(nodeId));
   }
 
-  #assess(next: Definition, survey: Survey): PendingUpgrade {
+  #assess(next: Definition, survey: Survey<Code>): PendingUpgrade {
     const { replica, shared, isBegun } = this.machine;
     const own = shared.peerCode.own(replica);
     const { inForce } = this;
@@ -447,6 +449,3 @@ export class Upgrades extends Upgrader {
 }
 
 const isManual = ({ machine }: Definition): boolean => hasManualUpgrade(machine.constructor);
-
-const nodesWhere = (survey: Survey, test: (code: Code | undefined) => boolean): number[] =>
-  [...survey].filter(([, code]) => test(code)).map(([nodeId]) => nodeId);

@@ -2,15 +2,20 @@
 
 import type { Definition, MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, MachineTarget } from '@gaios/handles/internal';
-import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import type { Code, NodeRequest, VersionCode, MachinesContext } from '@gaios/services/internal';
+import {
+  askMember,
+  pollMembers,
+  type Code,
+  type MemberQuestion,
+  type NodeRequest,
+  type Survey,
+  type VersionCode,
+  type MachinesContext,
+} from '@gaios/services/internal';
 
 interface Router {
   ask(to: number, request: NodeRequest<'code'>, options: AttemptOptions): Promise<Code>;
 }
-
-/** The code that each node has. It is undefined for a node that is down, or has not answered. */
-export type Survey = ReadonlyMap<number, Code | undefined>;
 
 interface Seen {
   code: Code | undefined;
@@ -18,10 +23,8 @@ interface Seen {
   isCurrent: boolean;
 }
 
-const ANSWER_MS = 1_000;
 /** The code that is assumed for a node without the machine. */
 const NO_CODE: Code = { holdsUpgrades: false, versions: [] };
-const MEANS_NO_CODE: ReadonlySet<ErrorCode> = new Set(['NOT_DEPLOYED', 'UNKNOWN_STATE_MACHINE']);
 
 export class PeerCode {
   readonly #context: MachinesContext;
@@ -43,21 +46,19 @@ export class PeerCode {
   }
 
   /** Asks these nodes which code they have for a machine. This node may be among them. Never rejects. */
-  async survey(replica: MachineReplica, target: MachineTarget, nodeIds: readonly number[]): Promise<Survey> {
-    const codeOf = async (nodeId: number): Promise<Code | undefined> =>
-      nodeId === this.#context.nodeId ? this.own(replica) : this.#ask(nodeId, target);
-    return new Map(await Promise.all(nodeIds.map(async (nodeId) => [nodeId, await codeOf(nodeId)] as const)));
+  survey(replica: MachineReplica, target: MachineTarget, nodeIds: readonly number[]): Promise<Survey<Code>> {
+    return pollMembers(this.#context, nodeIds, this.#question(replica, target));
   }
 
   /** Asks each of these peers that is up for the code of a machine, but only once each time it comes up. Never rejects. */
-  async meet(target: MachineTarget, nodeIds: readonly number[]): Promise<void> {
+  async meet(replica: MachineReplica, target: MachineTarget, nodeIds: readonly number[]): Promise<void> {
     const meet = async (nodeId: number): Promise<void> => {
       const machines = this.#seen.get(nodeId) ?? new Map<number, Seen>();
       const seen = machines.get(target.smId) ?? { code: undefined, isCurrent: false };
       if (seen.isCurrent) return;
       this.#seen.set(nodeId, machines.set(target.smId, seen));
       seen.isCurrent = true;
-      const code = await this.#ask(nodeId, target);
+      const code = await askMember(this.#context, nodeId, this.#question(replica, target));
       if (code === undefined) seen.isCurrent = false;
       else seen.code = code;
     };
@@ -74,13 +75,12 @@ export class PeerCode {
     for (const seen of this.#seen.get(nodeId)?.values() ?? []) seen.isCurrent = false;
   }
 
-  async #ask(nodeId: number, { groupIdx, smId }: MachineTarget): Promise<Code | undefined> {
-    if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
-    try {
-      return await this.#router.ask(nodeId, { kind: 'code', groupIdx, smId }, { timeoutMs: ANSWER_MS });
-    } catch (error) {
-      return error instanceof GaiosError && MEANS_NO_CODE.has(error.code) ? NO_CODE : undefined;
-    }
+  #question(replica: MachineReplica, { groupIdx, smId }: MachineTarget): MemberQuestion<Code> {
+    return {
+      own: () => this.own(replica),
+      send: (nodeId, options) => this.#router.ask(nodeId, { kind: 'code', groupIdx, smId }, options),
+      ifAbsent: { codes: ['NOT_DEPLOYED', 'UNKNOWN_STATE_MACHINE'], answer: NO_CODE },
+    };
   }
 }
 

@@ -6,23 +6,25 @@
 import type { Definition, MachineReplica, MachineStatus } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { type Due, limited } from '@gaios/engine/internal';
-import { ASK_AGAIN_MS, type Decision, type NodeAnswer, type NodeRequest } from '@gaios/services/internal';
+import { limited } from '@gaios/engine/internal';
+import { PollTimer, type Decision, type NodeAnswer, type NodeRequest } from '@gaios/services/internal';
 import type { LocalMachine } from './local-machine.ts';
 
 export type Called = 'command' | 'internal' | 'view' | 'feed';
 
-export abstract class Upgrader implements Due {
-  dueMs = Infinity;
-  heapIndex = -1;
+export abstract class Upgrader {
   /** A class may adopt releases during any wait, so work that starts over goes through `machine.upgrader`. */
   readonly machine: LocalMachine & { readonly upgrader: Upgrader };
-  protected isAdvancing = false;
-  protected waitMs = ASK_AGAIN_MS.min;
+  /** Repeats `advance` in the background. */
+  protected readonly timer: PollTimer;
   #beginning: Promise<void> | undefined;
 
   constructor(machine: Upgrader['machine']) {
     this.machine = machine;
+    this.timer = new PollTimer(machine.shared, {
+      attempt: () => this.advance(),
+      ended: () => this.schedule(),
+    });
   }
 
   /** The version that checks and executes a call, if nothing has to be waited for. @throws GaiosError GROUP_STALLED */
@@ -38,7 +40,7 @@ export abstract class Upgrader implements Due {
   abstract status(): Partial<MachineStatus>;
   abstract stop(): void;
   protected abstract proposeFirstVersion(): Promise<void>;
-  /** One attempt in the background. Afterwards, `schedule` decides whether to `wait` for another. */
+  /** One attempt in the background. Afterwards, `schedule` decides whether to set the timer for another. */
   protected abstract advance(): Promise<void>;
   protected abstract schedule(): void;
 
@@ -56,26 +58,9 @@ export abstract class Upgrader implements Due {
     return Promise.reject(this.notDeployed('this node has it as a class, and not in a release'));
   }
 
-  onDue(): void {
-    this.isAdvancing = true;
-    this.waitMs = Math.min(ASK_AGAIN_MS.max, 2 * this.waitMs);
-    // A group that cannot serve reports that itself, and status shows a failed trial.
-    void this.advance()
-      .catch(() => {})
-      .finally(() => {
-        this.isAdvancing = false;
-        this.schedule();
-      });
-  }
-
   /** Undefined for a new machine, and while the state cannot be read. */
   protected get inForce(): Definition | undefined {
     return this.machine.peek(inForceOf);
-  }
-
-  protected wait(): void {
-    const { clock, deadlines } = this.machine.shared;
-    deadlines.set(this, clock.monotonicMs() + this.waitMs);
   }
 
   /** A call waits for an entry that is not its own. Whatever becomes of that entry, the call is not executed. */

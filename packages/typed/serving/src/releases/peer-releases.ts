@@ -1,8 +1,7 @@
 /** Asks the running processes of other nodes which release they have. Only hashes travel this way, and never code. */
 
-import { GaiosError } from '@gaios/sm-base';
 import type { MachineTarget } from '@gaios/handles/internal';
-import type { MachinesContext, PeerHandler } from '@gaios/services/internal';
+import { pollMembers, type MachinesContext, type PeerHandler, type Survey } from '@gaios/services/internal';
 import type { PeerAsker } from '../machines/trials/all-groups.ts';
 
 export interface PeerRelease {
@@ -20,11 +19,10 @@ export interface PeerRelease {
 }
 
 /** What each node says about its release. It is undefined for a node that is down, or has not answered. */
-export type ReleaseSurvey = ReadonlyMap<number, PeerRelease | undefined>;
+export type ReleaseSurvey = Survey<PeerRelease>;
 
 export const RELEASE_TOPIC = 'release';
 
-const ANSWER_MS = 1_000;
 const NO_RELEASE: PeerRelease = { holdsUpgrades: false, needClasses: [] };
 
 export class PeerReleases implements PeerHandler {
@@ -47,20 +45,12 @@ export class PeerReleases implements PeerHandler {
   }
 
   /** Asks these nodes about their releases. This node may be among them. Never rejects. */
-  async survey(nodeIds: readonly number[]): Promise<ReleaseSurvey> {
-    return new Map(
-      await Promise.all(nodeIds.map(async (nodeId) => [nodeId, await this.#ask(nodeId)] as const)),
-    );
-  }
-
-  async #ask(nodeId: number): Promise<PeerRelease | undefined> {
-    if (nodeId === this.#context.nodeId) return this.#own();
-    if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
-    try {
-      const request = { kind: 'peer', topic: RELEASE_TOPIC, groupIdx: 0, body: { groupIdx: 0 } } as const;
-      return (await this.#router.send(nodeId, request, { timeoutMs: ANSWER_MS })) as PeerRelease;
-    } catch (error) {
-      return error instanceof GaiosError && error.code === 'NOT_DEPLOYED' ? NO_RELEASE : undefined;
-    }
+  survey(nodeIds: readonly number[]): Promise<ReleaseSurvey> {
+    const request = { kind: 'peer', topic: RELEASE_TOPIC, groupIdx: 0, body: { groupIdx: 0 } } as const;
+    return pollMembers(this.#context, nodeIds, {
+      own: this.#own,
+      send: (nodeId, options) => this.#router.send(nodeId, request, options),
+      ifAbsent: { codes: ['NOT_DEPLOYED'], answer: NO_RELEASE },
+    });
   }
 }

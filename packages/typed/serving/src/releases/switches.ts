@@ -10,7 +10,6 @@ import {
   type Decision,
   type NodeAnswer,
   type NodeRequest,
-  ASK_AGAIN_MS,
   OWN_WORK,
   type KeptRelease,
 } from '@gaios/services/internal';
@@ -150,7 +149,7 @@ export class Switches extends Upgrader {
     if (definition === seen.definition && kept === seen.kept && leads === seen.leads) return;
     this.#seen = { definition, kept, leads };
     if (definition?.release !== undefined && definition !== seen.definition) this.switched(definition);
-    this.waitMs = ASK_AGAIN_MS.min;
+    this.timer.resetWait();
     this.schedule();
   }
 
@@ -206,10 +205,10 @@ export class Switches extends Upgrader {
   }
 
   protected schedule(): void {
-    const { group, shared } = this.machine;
+    const { group } = this.machine;
     const isBehind = (this.#kept?.number ?? 0) > this.#version;
-    if (this.#isStopped || !group.leads || !(isBehind || this.#isTargetStale)) shared.deadlines.remove(this);
-    else if (!this.isAdvancing) this.wait();
+    if (this.#isStopped || !group.leads || !(isBehind || this.#isTargetStale)) this.timer.cancel();
+    else if (!this.timer.isAttempting) this.timer.set();
   }
 
   protected advance(): Promise<void> {

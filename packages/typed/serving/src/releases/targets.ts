@@ -5,8 +5,7 @@
 
 import type { MachineTarget } from '@gaios/handles/internal';
 import { GaiosError } from '@gaios/sm-base';
-import type { Due } from '@gaios/engine/internal';
-import { type ReleasesStatus, type ReleaseWait, type Decision, ASK_AGAIN_MS } from '@gaios/services/internal';
+import { type ReleasesStatus, type ReleaseWait, type Decision, PollTimer } from '@gaios/services/internal';
 import type { PeerAsker } from '../machines/trials/all-groups.ts';
 import { TrialRequests } from '../machines/trials/trial-requests.ts';
 import { hasManualUpgrade } from '../machines/upgrader.ts';
@@ -31,19 +30,17 @@ export interface TargetsParts extends Pick<ChoiceParts, 'context' | 'released' |
   readonly replicas: () => readonly ReleasedReplica[];
 }
 
-export class Targets implements Due {
-  dueMs = Infinity;
-  heapIndex = -1;
+export class Targets {
   readonly released: ReleasedMachines;
   readonly peers: PeerReleases;
   readonly trials: TrialRequests;
   readonly ownCalls: OwnCalls;
   readonly #parts: ChoiceParts;
   readonly #replicas: TargetsParts['replicas'];
+  readonly #timer: PollTimer;
   #firstSurvey: ReturnType<PeerReleases['survey']> | undefined;
   #choosing: Promise<Outcome> | undefined;
   #waiting: ReleaseWait | undefined;
-  #waitMs = ASK_AGAIN_MS.min;
   /**
    * The version of each group's configuration as last seen. It is watched because a voter that a release waits for may
    * be removed.
@@ -56,6 +53,14 @@ export class Targets implements Due {
   constructor({ context, released, groups, router, replicas }: TargetsParts) {
     this.released = released;
     this.#replicas = replicas;
+    this.#timer = new PollTimer(context, {
+      // A failed attempt counts as one that has to be repeated. A group 0 that cannot serve says why itself.
+      attempt: () =>
+        this.#choose()
+          .catch((): Outcome => ({ waiting: this.#waiting, asksAgain: true }))
+          .then((outcome) => this.#attempted(outcome)),
+      isBusy: () => this.#choosing !== undefined,
+    });
     this.peers = new PeerReleases(context, router, () => {
       const needClasses = replicas().flatMap((each) => (each.needsClasses ? each.machine.facts : []));
       const [obstacle] = needClasses.flatMap(({ groupIdx }) => whyKeepsLog(context, groupIdx) ?? []);
@@ -133,19 +138,10 @@ export class Targets implements Due {
 
   /** The nodes, the groups or the registry have changed. */
   reconsider(): void {
-    this.#waitMs = ASK_AGAIN_MS.min;
-    if (this.#hasWork) return this.#wait();
+    this.#timer.resetWait();
+    if (this.#hasWork) return this.#timer.set();
     this.#waiting = undefined;
-    this.#parts.context.deadlines.remove(this);
-  }
-
-  onDue(): void {
-    if (this.#choosing !== undefined) return this.#wait();
-    this.#waitMs = Math.min(ASK_AGAIN_MS.max, 2 * this.#waitMs);
-    // A group 0 that cannot serve says why itself.
-    void this.#choose()
-      .catch((): Outcome => ({ waiting: this.#waiting, asksAgain: true }))
-      .then((outcome) => this.#attempted(outcome));
+    this.#timer.cancel();
   }
 
   stop(): void {
@@ -181,7 +177,7 @@ export class Targets implements Due {
 
   #attempted({ waiting, asksAgain }: Outcome): void {
     if (!this.#hasWork) return;
-    if ((asksAgain === true || waiting === undefined) && this.heapIndex < 0) this.#wait();
+    if ((asksAgain === true || waiting === undefined) && !this.#timer.isSet) this.#timer.set();
     const isNews = waiting?.message !== this.#waiting?.message;
     this.#waiting = waiting;
     if (waiting === undefined || !isNews) return;
@@ -194,11 +190,6 @@ export class Targets implements Due {
   get #hasWork(): boolean {
     if (this.#isStopped || !this.#leads) return false;
     return !this.released.isTarget || this.released.registry.adoption === 'underWay';
-  }
-
-  #wait(): void {
-    const { clock, deadlines } = this.#parts.context;
-    deadlines.set(this, clock.monotonicMs() + this.#waitMs);
   }
 }
 
