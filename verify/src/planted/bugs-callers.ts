@@ -182,9 +182,9 @@ export const callerBugs = {
     replace: 'this.changes += Number(instanceId < 50);\n    const held',
   }),
   'live-without-sweep': bug('live', 'a live view runs again only after a hint', inMemory, {
-    file: serving('live/live-views'),
-    find: 'return poll.turn();',
-    replace: 'return 0;',
+    file: services('machines/views/watches'),
+    find: 'this.#vacate(watch);\n    return this.#turn(watch);',
+    replace: 'this.#vacate(watch);\n    return 0;',
   }),
   'live-stays-stale': bug('live', 'a watcher does not ask again after its node has failed', withFaults, {
     file: handles('live-watcher'),

@@ -6,7 +6,7 @@ import { MemoryNumbers, SqliteNumbers, strictKinds } from '@gaios/test-harness/s
 import { replicaOf } from '../../../typed/machine/src/index.ts';
 import { unchecked } from '../../../node/src/index.ts';
 import { drizzle } from '../../../typed/sm-sqlite/src/drizzle.ts';
-import { Poll } from '../../../typed/serving/src/live/poll.ts';
+import { LiveViews } from '../../../typed/serving/src/live/live-views.ts';
 import { startUsers } from './users.ts';
 
 afterEach(() => void jest.restoreAllMocks());
@@ -125,10 +125,10 @@ test('the sweep finds a change without a hint', async () => {
 });
 
 const countEachRunAs = (ms, runs) => {
-  const turn = Reflect.get(Poll.prototype, 'turn');
-  jest.spyOn(Poll.prototype, 'turn').mockImplementation(function () {
+  const run = Reflect.get(LiveViews.prototype, 'run');
+  jest.spyOn(LiveViews.prototype, 'run').mockImplementation(function (poll) {
     const { length } = runs;
-    return turn.call(this) + ms * (runs.length - length);
+    return run.call(this, poll) + ms * (runs.length - length);
   });
 };
 

@@ -1,4 +1,4 @@
-/** What the live views of typed machines and the live queries of machines on bytes share, besides their kind of queue. */
+/** Checks and names the arguments and results of live queries, for both kinds of machine. */
 
 import { hash } from 'node:crypto';
 import { FEED_ARGUMENT_BYTES_MAX } from '@gaios/handles/internal';

@@ -4,7 +4,7 @@
  */
 
 import { types } from 'node:util';
-import { LANES, type FairQueue, type Lane } from '@gaios/services/internal';
+import { LANES, type FairQueue, type Lane, type Poll } from '@gaios/services/internal';
 
 /** How many parts of one argument, or of the parameters of one statement, are searched for hints. */
 const PARTS_MAX = 64;
@@ -26,7 +26,7 @@ interface Hint {
 
 /** A view with its argument, and with its caller if it reads that. */
 export class HintedView {
-  readonly polls = new Set<{ promote(queue: FairQueue, lane: Lane): void }>();
+  readonly polls = new Set<Poll<unknown>>();
   hints: readonly Hint[] = [];
   /** The machine's count of changes at its last run. */
   changes = 0;
@@ -60,13 +60,13 @@ export class Hints {
   };
 
   /** Call this after a change. A hint may have thousands of watchers, so going through them is a job, too. */
-  flush(queue: FairQueue): void {
+  flush(queue: FairQueue, promote: (poll: Poll<unknown>, lane: Lane) => void): void {
     this.#use(ANY_CHANGE);
     for (const hint of this.#used.splice(0)) {
       const lane = this.#laneOfHint(hint);
       const run = (): number => {
         hint.isQueued = false;
-        for (const { polls } of hint.views) for (const poll of polls) poll.promote(queue, lane);
+        for (const { polls } of hint.views) for (const poll of polls) promote(poll, lane);
         return 0;
       };
       queue.add({ subject: '', run }, lane);

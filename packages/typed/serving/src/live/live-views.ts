@@ -1,7 +1,6 @@
 /**
- * Answers the watchers of one machine's views (packages/typed/serving/README.md, "Live views"). Each request passes a read
- * barrier, and gets only a result that includes what the machine had then. So a result never goes back, whichever node
- * gave the last one.
+ * Runs the live views of one typed machine for its `Watches` (packages/typed/serving/README.md, "Live views"). A position
+ * is the machine's count of changes.
  */
 
 import { decodeValue } from '@gaios/codec';
@@ -16,11 +15,18 @@ import {
 } from '@gaios/handles/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { timeLeft, type Due } from '@gaios/engine/internal';
-import { ANSWER_MS, LANES } from '@gaios/services/internal';
+import {
+  ANSWER_MS,
+  LANES,
+  parseAfter,
+  Watches,
+  type Lane,
+  type LiveSource,
+  type Poll,
+} from '@gaios/services/internal';
 import type { ViewCall, Views } from '../machines/views/views.ts';
-import { collect, Hints } from './hints.ts';
-import { parseAfter, Poll, type SweepSlot } from './poll.ts';
-import { keysOf, Results, type Result } from './results.ts';
+import { collect, Hints, type HintedView } from './hints.ts';
+import { keysOf, Results, type Result, type ResultKeys } from './results.ts';
 
 /** The time limit of a run in a reader, ms. */
 export const READER_RUN_MS = 10_000;
@@ -38,7 +44,23 @@ const OF_THE_VIEW: ReadonlySet<ErrorCode> = new Set([
 
 type Machine = ViewCall['machine'] & { readonly views: Views };
 
-export class LiveViews implements Due {
+/** What one request needs to run its view. */
+interface LiveView {
+  /** The version that has checked the argument. */
+  readonly definition: Definition;
+  readonly query: ViewQuery;
+  readonly keys: ResultKeys;
+  /** The field `silences` of the request, until the view has run. */
+  unansweredAttempts: number;
+  /** The view with its hints. Undefined until there is a result for it. */
+  hinted: HintedView | undefined;
+}
+
+type ViewPoll = Poll<LiveView>;
+
+export class LiveViews implements LiveSource<LiveView>, Due {
+  /** Each request has its own turn, so that the queue spreads the answers to many watchers. They share results through `Results`. */
+  readonly sharesRuns = false;
   dueMs = Infinity;
   heapIndex = -1;
   readonly hints: Hints;
@@ -47,12 +69,10 @@ export class LiveViews implements Due {
   readonly #machine: Machine;
   readonly #results: Results;
   readonly #id: number;
-  readonly #polls = new Set<Poll>();
-  /** The requests that wait for the machine to change. All others are in a queue. */
-  #waiting = new Set<Poll>();
-  /** Slots in the sweep whose request has ended, for the watcher's next one. A sweep may take longer than a request. */
-  readonly #vacant = new Map<string, SweepSlot>();
-  /** The machine's count of changes when they were last woken. */
+  readonly #watches: Watches<LiveView>;
+  /** The requests that wait until the state can be read again. */
+  readonly #paused = new Set<ViewPoll>();
+  /** The machine's count of changes when `onDue` last ran. */
   #changes = 0;
   #requests = 0;
 
@@ -61,10 +81,15 @@ export class LiveViews implements Due {
     this.hints = new Hints(machine.replica);
     this.#results = new Results(machine.shared, this.hints);
     this.#id = machine.shared.random.nextInteger();
+    this.#watches = new Watches(machine.shared, machine.shared.liveQueues.onNode, this);
   }
 
   get hasAny(): boolean {
-    return this.#polls.size > 0;
+    return this.#watches.hasAny;
+  }
+
+  get changedAt(): number {
+    return this.#machine.replica.changes;
   }
 
   /** `definition` has checked the argument. */
@@ -74,7 +99,6 @@ export class LiveViews implements Due {
     options: AttemptOptions,
   ): Promise<LiveAnswer> {
     const machine = this.#machine;
-    const { clock, deadlines } = machine.shared;
     const { name, argument, caller, owner, silences: unansweredAttempts } = request;
     const { signal } = options;
     const epoch = this.#epoch;
@@ -84,100 +108,82 @@ export class LiveViews implements Due {
     const { version } = definition;
     const after = parseAfter(request.after);
     const keys = keysOf(`${version} ${JSON.stringify(name)}`, argument, caller);
-    const poll: Poll = new Poll(
-      {
-        subject: owner ?? (caller && (decodeValue(caller) as Caller).subject) ?? '',
-        definition,
-        query: { name, argument, caller, version, gid: machine.group.gid, isLive: true },
-        keys,
-        seen: after.seen,
-        epoch,
-        turn: this.#turn,
-        ended: () => {
-          this.#polls.delete(poll);
-          this.#waiting.delete(poll);
-          if (poll.slot !== undefined) this.#vacant.set(keys.own, poll.slot);
-          deadlines.remove(poll);
-          signal?.removeEventListener('abort', poll.onDue);
-        },
-      },
-      after.epoch === epoch ? Math.min(after.floor, changes) : changes,
-      unansweredAttempts,
-    );
-    this.#polls.add(poll);
-    // Otherwise, watchers that have come together, as after a failover, would always ask again together.
-    const waitMs = waitMsOf(request) * (after.epoch === epoch ? 1 : 1 - (this.#requests++ % 750) / 1_000);
-    deadlines.set(poll, clock.monotonicMs() + (signal?.aborted === true ? 0 : waitMs));
-    signal?.addEventListener('abort', poll.onDue);
-    poll.slot = this.#vacant.get(keys.own);
-    if (poll.slot !== undefined) poll.slot.poll = poll;
-    this.#vacant.delete(keys.own);
     const kept = this.#results.find(keys);
-    poll.follow(kept?.view);
-    if (kept?.tag !== after.seen) poll.promote(machine.shared.liveQueues.onNode, LANES.strong);
-    // Otherwise its turn would only raise the floor, and it would wait for a second sweep.
-    else if (kept.changes >= poll.floor) poll.floor = changes;
-    this.#enqueue(poll);
+    const isSeen = kept?.tag === after.seen;
+    const carried = after.epoch === epoch ? Math.min(after.floor, changes) : changes;
+    const query = { name, argument, caller, version, gid: machine.group.gid, isLive: true };
+    const poll = this.#watches.add(
+      {
+        key: keys.own,
+        subject: owner ?? (caller && (decodeValue(caller) as Caller).subject) ?? '',
+        query: { definition, query, keys, unansweredAttempts, hinted: kept?.view },
+        seen: after.seen,
+        // Raise the floor if the watcher has a result that reaches it. Otherwise the request's turn would only raise the
+        // floor, and the request would wait for a second sweep.
+        floor: isSeen && kept.position >= carried ? changes : carried,
+        epoch,
+        // Vary the first wait. Otherwise, watchers that have come together, as after a failover, would always ask again together.
+        waitMs: waitMsOf(request) * (after.epoch === epoch ? 1 : 1 - (this.#requests++ % 750) / 1_000),
+        signal,
+      },
+      isSeen ? LANES.sweep : LANES.strong,
+    );
+    kept?.view.polls.add(poll);
     return poll.answer;
   }
 
   /** Called when the group has executed something, has loaded a checkpoint, or has another leader. */
   executed(): void {
     const { group, replica, serves } = this.#machine;
-    // This node may be cut off. The barrier of the next request tells.
-    if (this.#waiting.size > 0 && (!serves || !group.leadership.isKnown)) this.endAll();
+    const isWaiting = this.#watches.hasCurrent || this.#paused.size > 0;
+    // End the requests if no leader is known, since this node may be cut off. The barrier of the next request tells.
+    if (isWaiting && (!serves || !group.leadership.isKnown)) this.endAll();
     else if (replica.changes !== this.#changes) this.onDue();
   }
 
+  /** Makes the views due that have waited for a change, or for a state that can be read. */
   onDue(): void {
     const { replica, shared } = this.#machine;
-    const waiting = this.#waiting;
-    if (waiting.size > 0) this.#waiting = new Set();
     this.#changes = replica.changes;
-    this.hints.flush(shared.liveQueues.onNode);
-    for (const poll of waiting) {
-      poll.floor = replica.changes;
-      this.#enqueue(poll);
+    this.hints.flush(shared.liveQueues.onNode, this.#promote);
+    this.#watches.changed();
+    for (const poll of this.#paused) {
+      this.#paused.delete(poll);
+      this.#watches.retry(poll);
     }
   }
 
   endAll(): void {
-    for (const poll of this.#polls) poll.onDue();
+    this.#watches.endAll();
   }
+
+  laneOf({ hinted }: LiveView): Lane {
+    return hinted === undefined ? LANES.sweep : this.hints.laneOf(hinted);
+  }
+
+  ended(poll: ViewPoll): void {
+    poll.request.query.hinted?.polls.delete(poll);
+    this.#paused.delete(poll);
+  }
+
+  readonly #promote = (poll: Poll<unknown>, lane: Lane): void =>
+    this.#watches.promote(poll as ViewPoll, lane);
 
   /** A state that is loaded may be an earlier one, so a barrier and a floor count only within an epoch. */
   get #epoch(): string {
     return `${this.#id}-${this.#machine.replica.loads}`;
   }
 
-  /** The sweep reaches every request, whatever the hints say. */
-  #enqueue(poll: Poll): void {
-    const queue = this.#machine.shared.liveQueues.onNode;
-    if (poll.view !== undefined) poll.promote(queue, this.hints.laneOf(poll.view));
-    if (poll.slot !== undefined) return;
-    const slot: SweepSlot = { subject: poll.subject, poll, run: () => this.#sweep(slot) };
-    queue.add((poll.slot = slot));
-  }
-
-  #sweep(slot: SweepSlot): number | Promise<number> {
-    const { poll } = slot;
-    const { own } = poll.parts.keys;
-    poll.slot = undefined;
-    if (poll.isOver && this.#vacant.get(own) === slot) this.#vacant.delete(own);
-    return poll.turn();
-  }
-
-  /** Returns the time that it causes later on. */
-  readonly #turn = (poll: Poll, isReaderFree = false): number | Promise<number> => {
+  /** Answers from the cache, or else runs the view on this node or in a reader. Returns the time that it causes later on. */
+  run(poll: ViewPoll, isReaderFree = false): number | Promise<number> {
     const machine = this.#machine;
-    const { definition, query, keys, seen, epoch } = poll.parts;
-    poll.isRunning = false;
-    this.#waiting.delete(poll);
+    const { subject, seen, epoch } = poll.request;
+    const { definition, query, keys, unansweredAttempts } = poll.request.query;
     try {
       machine.check();
       if (epoch !== this.#epoch) return this.#askAgain(poll);
       const kept = this.#results.find(keys);
-      if (kept !== undefined && kept.changes >= poll.floor) {
+      if (kept !== undefined && kept.position >= poll.wanted) {
         if (kept.failure !== undefined) throw kept.failure;
         if (kept.reply !== undefined || kept.tag === seen) return this.#offer(poll, kept);
       }
@@ -185,21 +191,20 @@ export class LiveViews implements Due {
         machine,
         definition,
         query,
-        unansweredAttempts: poll.unansweredAttempts,
+        unansweredAttempts,
         left: this.#waitTime(),
         now: this.#now,
       };
       if (!machine.views.isForReader(call)) return this.#runOnNode(poll, call);
       if (isReaderFree) return this.#runInReader(poll, call);
-      const run = (): number | Promise<number> => (poll.isOver ? 0 : this.#turn(poll, true));
-      poll.isRunning = true;
-      machine.shared.liveQueues.inReader.add({ subject: poll.subject, run });
+      const run = (): number | Promise<number> => (poll.isOver ? 0 : this.run(poll, true));
+      machine.shared.liveQueues.inReader.add({ subject, run });
       return 0;
     } catch (error) {
-      poll.fail(error);
+      this.#watches.fail(poll, error);
       return ANSWER_MS;
     }
-  };
+  }
 
   #waitTime(): ViewCall['left'] {
     let left: ViewCall['left'] | undefined;
@@ -208,7 +213,7 @@ export class LiveViews implements Due {
   }
 
   /** The poll has passed its barrier, so the view runs at once, and the queue can measure it. */
-  #runOnNode(poll: Poll, call: ViewCall): number | Promise<number> {
+  #runOnNode(poll: ViewPoll, call: ViewCall): number | Promise<number> {
     const { group, replica, shared, views } = this.#machine;
     if (group.executor.isAtRest(replica.smId)) {
       const hashes: number[] = [];
@@ -216,23 +221,23 @@ export class LiveViews implements Due {
       try {
         const reply = views.readAtOnce(call) as Reply | undefined;
         return reply === undefined
-          ? this.#run(poll, call, hashes)
+          ? this.#read(poll, call, hashes)
           : this.#ran(poll, replica.changes, reply, hashes);
       } finally {
         this.viewHint = undefined;
       }
     }
-    this.#waiting.add(poll);
+    this.#paused.add(poll);
     if (this.heapIndex < 0) shared.deadlines.set(this, shared.clock.monotonicMs() + RETRY_MS);
     return 0;
   }
 
   /** The wait for a reader is no work, so the queue gets that time back. */
-  async #runInReader(poll: Poll, call: ViewCall): Promise<number> {
+  async #runInReader(poll: ViewPoll, call: ViewCall): Promise<number> {
     const { clock } = this.#machine.shared;
     const beganMs = clock.monotonicMs();
     const budget = { leftMs: READER_RUN_MS };
-    const laterMs = await this.#run(poll, { budget, ...call }, []);
+    const laterMs = await this.#read(poll, { budget, ...call }, []);
     return laterMs + (READER_RUN_MS - budget.leftMs) - (clock.monotonicMs() - beganMs);
   }
 
@@ -242,51 +247,44 @@ export class LiveViews implements Due {
     return replica.view(group.groupIdx, query);
   };
 
-  async #run(poll: Poll, call: ViewCall, hashes: number[]): Promise<number> {
+  async #read(poll: ViewPoll, call: ViewCall, hashes: number[]): Promise<number> {
     const { replica, views } = this.#machine;
     const { changes } = replica;
-    poll.isRunning = true;
     try {
       return this.#ran(poll, changes, (await views.read(call)).result as Reply, hashes);
     } catch (thrown) {
       const error = explained(thrown, call);
       // The watcher has asked again meanwhile, and must not start the same run.
       if (poll.isOver && error instanceof GaiosError && OF_THE_VIEW.has(error.code))
-        this.#results.addFailure(poll.parts.keys, changes, error);
-      poll.fail(error);
+        this.#results.addFailure(poll.request.query.keys, changes, error);
+      this.#watches.fail(poll, error);
       return ANSWER_MS;
     }
   }
 
-  #ran(poll: Poll, changes: number, reply: Reply, hashes: number[]): number {
-    poll.isRunning = false;
+  #ran(poll: ViewPoll, changes: number, reply: Reply, hashes: number[]): number {
     // Another version is in force, whose schema has to check the argument.
     if (reply.status === 'early') return this.#askAgain(poll);
-    poll.unansweredAttempts = 0;
-    const result = this.#results.add(poll.parts.keys, changes, reply);
-    if (reply.isPublic !== true) collect(hashes, poll.subject);
+    poll.request.query.unansweredAttempts = 0;
+    const result = this.#results.add(poll.request.query.keys, changes, reply);
+    if (reply.isPublic !== true) collect(hashes, poll.request.subject);
     this.hints.ran(result.view, changes, hashes);
     return this.#offer(poll, result);
   }
 
-  #offer(poll: Poll, { tag, reply, changes, view }: Result): number {
-    const { replica } = this.#machine;
+  #offer(poll: ViewPoll, result: Result): number {
+    const { query, seen } = poll.request;
     if (poll.isOver) return 0;
-    if (tag !== poll.parts.seen) {
-      this.#machine.checkBound();
-      poll.succeed({ cursor: tag, reply });
-      return ANSWER_MS;
+    if (result.tag !== seen) this.#machine.checkBound();
+    else if (query.hinted !== result.view) {
+      query.hinted?.polls.delete(poll);
+      query.hinted = result.view;
+      result.view.polls.add(poll);
     }
-    poll.follow(view);
-    if (changes === replica.changes) this.#waiting.add(poll);
-    else {
-      poll.floor = replica.changes;
-      this.#enqueue(poll);
-    }
-    return 0;
+    return ANSWER_MS * this.#watches.offer(poll, result);
   }
 
-  #askAgain(poll: Poll): number {
+  #askAgain(poll: ViewPoll): number {
     poll.onDue();
     return ANSWER_MS;
   }

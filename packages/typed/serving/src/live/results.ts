@@ -3,7 +3,7 @@
 import type { Reply } from '@gaios/handles/internal';
 import type { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
-import { digest, type FairQueueParts } from '@gaios/services/internal';
+import { digest, type FairQueueParts, type LiveResult } from '@gaios/services/internal';
 import { HintedView, type Hints } from './hints.ts';
 
 /** A result that nobody asks for is dropped after one to two of these, ms. */
@@ -11,12 +11,9 @@ const LINGER_MS = 15_000;
 /** Beyond this, only the tag of a result is kept. */
 const BYTES_MAX = 32 * 1024 * 1024;
 
-export interface Result {
+export interface Result extends LiveResult {
   /** The machine had made at least this many changes when the view ran. */
-  changes: number;
-  /** Equal results have the same, on all nodes. */
-  readonly tag: string;
-  readonly reply?: Reply | undefined;
+  position: number;
   readonly failure?: GaiosError;
   /** Stays the same from one result to the next. */
   readonly view: HintedView;
@@ -56,7 +53,8 @@ export class Results implements Due {
   find(keys: ResultKeys): Result | undefined {
     const common = this.#results.get(keys.common);
     const own = this.#results.get(keys.own);
-    const found = own === undefined || (common !== undefined && common.changes > own.changes) ? common : own;
+    const found =
+      own === undefined || (common !== undefined && common.position > own.position) ? common : own;
     if (found !== undefined) found.wasUsed = true;
     return found;
   }
@@ -66,13 +64,13 @@ export class Results implements Due {
     const key = isPublic === true ? keys.common : keys.own;
     const last = this.#results.get(key);
     if (last?.reply?.status === status && Buffer.compare(last.reply.value, value) === 0) {
-      last.changes = Math.max(last.changes, changes);
+      last.position = Math.max(last.position, changes);
       return last;
     }
     // A copy, since the value shares its memory with other replies.
     const reply = { status, value: new Uint8Array(value) };
     const view = last?.view ?? new HintedView();
-    const result = { changes, tag: digest(status, value), reply, view, wasUsed: true };
+    const result = { position: changes, tag: digest(status, value), reply, view, wasUsed: true };
     const hasRoom = this.#bytes - bytesOf(last) + value.length <= BYTES_MAX;
     this.#keep(key, hasRoom ? result : { ...result, reply: undefined });
     return result;
@@ -81,7 +79,7 @@ export class Results implements Due {
   /** What a view throws may quote its caller, so a failure is never common. */
   addFailure(keys: ResultKeys, changes: number, failure: GaiosError): void {
     const view = this.#results.get(keys.own)?.view ?? new HintedView();
-    this.#keep(keys.own, { changes, tag: 'failure', failure, view, wasUsed: true });
+    this.#keep(keys.own, { position: changes, tag: 'failure', failure, view, wasUsed: true });
   }
 
   onDue(nowMs: number): void {
