@@ -13,7 +13,6 @@ import type { Confirmations } from './confirmations.ts';
 import { isMajority } from './round.ts';
 
 interface Group {
-  readonly clusterVersion: number;
   readonly view: { readonly configuration: Configuration };
   readonly machines: Pick<SMFac, 'get'>;
   readonly tuning: { readonly timeoutMs: number };
@@ -35,7 +34,7 @@ const DIFFERS =
 
 /**
  * Whether the voters may have different versions of SQLite. After a start, it is true until a majority is known to have
- * this node's version. That rule applies only from cluster version 2, since older nodes may never name their version.
+ * this node's version.
  */
 const mayDiffer = (group: Group, peers: Peers): boolean => {
   const voters = votersOf(group.view.configuration);
@@ -45,7 +44,7 @@ const mayDiffer = (group: Group, peers: Peers): boolean => {
     if (isSame === false) return true;
     if (isSame) same++;
   }
-  return group.clusterVersion > 1 && !isMajority(same, voters);
+  return !isMajority(same, voters);
 };
 
 /** Starts the call with a confirmation, if it needs one. Otherwise returns undefined. */
