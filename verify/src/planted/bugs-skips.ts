@@ -34,7 +34,7 @@ export const skipBugs = {
   ),
   'groups-wait-for-group-0': bug(
     'created groups do not start while group 0 waits at a handler',
-    [serving('calls/typed-services'), 'this.context.directory.startGroups();', '{}'],
+    [serving('calls/typed-services'), 'this.#context.directory.startGroups();', '{}'],
     'skipLoop',
   ),
   'finished-handler-skipped': {

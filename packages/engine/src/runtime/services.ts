@@ -4,7 +4,7 @@
  */
 
 import type { ForwardMessage } from '@gaios/proto';
-import type { Identity, StateMachine } from '@gaios/sm-base';
+import type { Identity, SMFac, StateMachine } from '@gaios/sm-base';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
 import type { GroupInfo, ProposeOptions } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -34,7 +34,14 @@ export interface ServicesContext<G extends ServedGroup = ServedGroup> extends No
   readonly checkpointsOf: (groupIdx: number) => CheckpointStatus | undefined;
 }
 
-export interface Services {
+/** A group whose machines may be added to. */
+export type AddingGroup = { readonly groupIdx: number; readonly machines: Pick<SMFac, 'add'> };
+
+/**
+ * Tells the layer above the engine what becomes of the groups, the peers and the node. A further layer can be stacked on
+ * the services by implementing this interface, and passing each call on to them.
+ */
+export interface MachineLifecycle {
   /**
    * Gives the services the machines of a group that is about to start, and returns the machines that the group is to
    * run. It throws to refuse them.
@@ -48,6 +55,34 @@ export interface Services {
    */
   hasAllMachines(groupIdx: number): Promise<undefined> | undefined;
   started(group: ControlledGroup): void;
+  /** Adds a machine to a group that runs. If this throws, nothing is added. */
+  add(group: AddingGroup, machine: StateMachine): void;
+  /** The group's executor has taken a machine that `add` has added. */
+  added(group: ControlledGroup, machine: StateMachine): void;
+  /** The group has executed something, or its leader may have changed. */
+  changed(groupIdx: number): void;
+  /**
+   * Is called before the balancer hands the group over. It lets the master's running work finish, and starts no new
+   * work until `signal` aborts. Returns undefined if there is nothing to wait for. After the abort, the promise may
+   * stay pending.
+   */
+  finishWork(groupIdx: number, signal: AbortSignal): Promise<void> | undefined;
+  readonly mayLag: GroupShared['listener']['mayLag'];
+  stalled(groupIdx: number): void;
+  ended(groupIdx: number): void;
+  /** The directory has a new entry for some group of the cluster. */
+  listed(group: GroupInfo): void;
+  peerUp(peer: Identity): void;
+  peerDown(nodeId: number): void;
+  /** Lets the calls under way finish. Undefined if there is nothing to wait for. */
+  drain(drainMs: number): Promise<void> | undefined;
+  /** Refuses further requests, and calls `shutdown`, which closes the engine. */
+  close(shutdown: () => Promise<void>): Promise<void>;
+  /** Closes the files of the machines that were passed to `take`. */
+  release(): void;
+}
+
+export interface Services extends MachineLifecycle {
   /**
    * Decides whether a user's values for one machine may be proposed. Returns undefined if they may at once. Throws or
    * rejects if the machine refuses one, or if the group lacks the code that they need.
@@ -66,26 +101,5 @@ export interface Services {
     smId: number,
     options: Pick<ProposeOptions, 'signal' | 'place'> & { readonly timeoutMs: number },
   ): Promise<unknown> | undefined;
-  /** The group has executed something, or its leader may have changed. */
-  changed(groupIdx: number): void;
-  /**
-   * Is called before the balancer hands the group over. It lets the master's running work finish, and starts no new
-   * work until `signal` aborts. Returns undefined if there is nothing to wait for. After the abort, the promise may
-   * stay pending.
-   */
-  finishWork(groupIdx: number, signal: AbortSignal): Promise<void> | undefined;
-  readonly mayLag: GroupShared['listener']['mayLag'];
-  stalled(groupIdx: number): void;
-  ended(groupIdx: number): void;
-  /** The directory has a new entry for some group of the cluster. */
-  listed(group: GroupInfo): void;
-  peerUp(peer: Identity): void;
-  peerDown(nodeId: number): void;
   received(from: number, message: ForwardMessage): void;
-  /** Lets the calls under way finish. Undefined if there is nothing to wait for. */
-  drain(drainMs: number): Promise<void> | undefined;
-  /** Refuses further requests, and calls `shutdown`, which closes the engine. */
-  close(shutdown: () => Promise<void>): Promise<void>;
-  /** Closes the files of the machines that were passed to `take`. */
-  release(): void;
 }

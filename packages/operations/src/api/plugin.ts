@@ -2,8 +2,8 @@
 
 import type { Examine } from '@gaios/backups/internal';
 import type { TypedReplay } from '@gaios/backups/restore/internal';
-import type { ControlledGroup, Telemetry, TypedMachines } from '@gaios/engine/internal';
-import type { MachineServices, MachinesContext, PerformerExport, Watchdog } from '@gaios/services/internal';
+import type { Telemetry, TypedMachines } from '@gaios/engine/internal';
+import type { PerformerExport, PluginServices, SharedWithPlugin, Watchdog } from '@gaios/services/internal';
 import type { Identity, StateMachine } from '@gaios/sm-base';
 import type { CheckedNodeOptions } from './node-options.ts';
 import type { NodeOptions } from './node-types.ts';
@@ -26,8 +26,8 @@ export interface StartedPlugin {
   readonly comparison: TypedMachines;
   /** Returns the machines of a group: the user's, and those of the releases. */
   machinesOf(given: StateMachine[], groupIdx: number, life: number): readonly StateMachine[];
-  /** Makes the node's services. They are a subclass that also serves typed machines. */
-  services(context: MachinesContext<ControlledGroup>): MachineServices;
+  /** Makes the services of typed machines, which are stacked on the node's services. */
+  services(shared: SharedWithPlugin): PluginServices;
   /** Closes the plug-in's files, after the groups have stopped. */
   close(): void;
 }

@@ -34,34 +34,8 @@ export interface Listing {
 export const keyOf = (machine: { smId: number; className: string; smName?: string | undefined }): string =>
   `${machine.smId} ${machine.smName ?? `(${machine.className})`}`;
 
-/** Knows the typed machines that run on this node. */
-export interface MachineCatalog {
-  /** Returns the id of the machine with this name. @throws GaiosError UNKNOWN_STATE_MACHINE, and if the group does not run here */
-  smIdIn(groupIdx: number, smName: string): number;
-  /** Returns the id for a name that this node knows without asking for a group. */
-  smIdOf(smName: string): number | undefined;
-  /** Lists all that runs here. @throws GaiosError if the group `wanted` does not */
-  list(wanted: number): Listing;
-}
-
 /** The error for a name that no machine of a group has. `known` describes the machines that the group has. */
 export const unknownName = (groupIdx: number, smName: string, known: readonly string[]): GaiosError => {
   const detail = `group ${groupIdx} has no machine with the name "${printable(smName.slice(0, 80))}"; it has ${known.join(', ') || 'none'}`;
   return new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx } });
 };
-
-/** The catalog of a node without typed machines. `checkRuns` throws if a group does not run here. */
-export const emptyCatalog = (
-  groupIdxs: () => readonly number[],
-  checkRuns: (groupIdx: number) => unknown,
-): MachineCatalog => ({
-  smIdIn: (groupIdx, smName) => {
-    checkRuns(groupIdx);
-    throw unknownName(groupIdx, smName, []);
-  },
-  smIdOf: () => undefined,
-  list: (wanted) => {
-    checkRuns(wanted);
-    return { groupIdxs: groupIdxs(), machines: [] };
-  },
-});

@@ -32,11 +32,13 @@ const start = async (parts: PluginParts): Promise<StartedPlugin> => {
   return {
     comparison: { ...typedMachines, changedBuiltIns, outcomeFile },
     machinesOf: (given, groupIdx, life) => released?.beside(given, groupIdx, life) ?? given,
-    services: (context) =>
-      new TypedServices(
-        { ...context, startReader: context.isRealTime === true && hasReaders ? findReader() : undefined },
-        { callRules: recipeCallRules, skips: { watchdog, ...ledger }, released },
-      ),
+    services: (shared) =>
+      new TypedServices(shared, {
+        callRules: recipeCallRules,
+        skips: { watchdog, ...ledger },
+        released,
+        startReader: shared.context.isRealTime === true && hasReaders ? findReader() : undefined,
+      }),
     close: () => ownOutcomes?.close(),
   };
 };

@@ -1,11 +1,14 @@
-/** Adds to a node's services what it does for typed machines: it serves their calls, and runs the leader's work for them. */
+/**
+ * Serves the calls of a node's typed machines, and runs the leader's work for them. This layer is stacked on the node's
+ * services: the engine tells it about groups and peers, and it passes each such call on to the services below.
+ */
 
 import { replicaOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
 import type { MachineService } from '@gaios/handles/internal';
 import { setTestClock, type CallRules } from '@gaios/machine/internal';
 import { allowReaders, delayCommits } from '@gaios/sm-base/internal';
 import { GaiosError, type Identity, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import { type ControlledGroup, type GroupInfo } from '@gaios/engine/internal';
+import type { AddingGroup, ControlledGroup, GroupInfo } from '@gaios/engine/internal';
 import {
   type Performer,
   type PerformOptions,
@@ -17,8 +20,8 @@ import {
   type RequestOptions,
   type MachinesContext,
   CommandOrder,
-  MachineServices,
-  type AddingGroup,
+  type PluginServices,
+  type SharedWithPlugin,
   type ServicesOfHandles,
   type SkipRecord,
   type ReleasesStatus,
@@ -26,6 +29,8 @@ import {
 import { Catalog } from '../catalog/catalog.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Linger } from '../machines/commands/linger.ts';
+import { EffectDrain } from '../leader/effect-drain.ts';
+import { finishWork } from '../leader/finish-work.ts';
 import { MessageRelay } from '../leader/message-relay.ts';
 import { checkPerformer } from './performers.ts';
 import { Receivers } from '../leader/receivers.ts';
@@ -65,20 +70,24 @@ export interface TypedParts {
   readonly skips: SkipsParts;
   /** Undefined without the option `machines`. */
   readonly released: ReleasedMachines | undefined;
+  readonly startReader: MachinesContext['startReader'];
 }
 
-export class TypedServices extends MachineServices {
-  override readonly catalog: Catalog = new Catalog({
-    groupIdxs: () => this.context.groups.all.map(({ groupIdx }) => groupIdx),
+export class TypedServices implements PluginServices {
+  readonly #context: MachinesContext<ControlledGroup>;
+  readonly #below: SharedWithPlugin['below'];
+  readonly #ofClasses: Set<number>;
+  readonly #catalog = new Catalog({
+    groupIdxs: () => this.#context.groups.all.map(({ groupIdx }) => groupIdx),
     isReleased: (smId) => this.#released?.has(smId) === true,
     machinesIn: (groupIdx) => {
-      this.groupAt(groupIdx);
+      this.#below.groupAt(groupIdx);
       return this.#running.get(groupIdx)?.map(({ machine }) => machine) ?? [];
     },
   });
-  readonly skips: SkipCoordinator;
+  readonly #skips: SkipCoordinator;
   /** Chooses the release that the cluster is to run. Undefined without the option `machines`. */
-  readonly targets: Targets | undefined;
+  readonly #targets: Targets | undefined;
   readonly #released: ReleasedMachines | undefined;
   readonly #shared: SharedServices;
   readonly #receivers: Receivers;
@@ -90,70 +99,79 @@ export class TypedServices extends MachineServices {
   /** The registered performers, by `smId/name`. */
   readonly #registrations = new Map<string, Registration>();
   readonly #order = new CommandOrder();
+  /** The drain of each group's effects, while the group is being handed over. */
+  readonly #drains = new Map<number, EffectDrain>();
+  #isClosed = false;
 
-  constructor(context: MachinesContext<ControlledGroup>, { callRules, skips, released }: TypedParts) {
-    super(context, released?.registry);
-    this.#receivers = new Receivers(context, this.router, this.locator);
+  constructor(given: SharedWithPlugin, { callRules, skips, released, startReader }: TypedParts) {
+    const { below, local, router, locator, observation } = given;
+    const context = { ...given.context, startReader };
+    this.#context = context;
+    this.#below = below;
+    this.#ofClasses = given.ofClasses;
+    this.#receivers = new Receivers(context, router, locator);
     this.#views = new Views(context);
-    this.skips = new SkipCoordinator(context, skips, this);
-    const groups = new AllGroups(context, this.local, this.router, this.locator);
+    this.#skips = new SkipCoordinator(context, skips, below);
+    const groups = new AllGroups(context, local, router, locator);
     this.#released = released;
     if (released !== undefined) {
       const replicas = (): AdoptingSwitches[] =>
         [...this.#running.values()]
           .flat()
           .flatMap(({ machine: { upgrader } }) => (upgrader instanceof AdoptingSwitches ? upgrader : []));
-      this.targets = new Targets({ context, released, groups, router: this.router, replicas });
-      this.answerPeers(RELEASE_TOPIC, this.targets.peers);
+      this.#targets = new Targets({ context, released, groups, router, replicas });
+      below.answerPeers(RELEASE_TOPIC, this.#targets.peers);
       released.registry.onChange = (kept) => this.#registryChanged(kept);
     }
     this.#shared = {
       trialMarkers: new TrialMarkers(skips.folder),
-      trialRecords: new TrialRecords(context, this.router),
+      trialRecords: new TrialRecords(context, router),
       upgradeTrials: new UpgradeTrials(groups),
-      staticGroups: this.staticGroups,
-      derivingKeys: this.derivingKeys,
+      staticGroups: below.staticGroups,
+      derivingKeys: below.derivingKeys,
       finishedKeys: new Set(),
-      service: this.service,
-      observation: this.observation,
+      service: below.service,
+      observation,
       callRules,
       userCode: new UserCode(context, { isReleased: released !== undefined }),
       linger: new Linger(context.clock),
       openBatches: new WeakMap(),
-      peerCode: new PeerCode(context, this.router),
+      peerCode: new PeerCode(context, router),
       performerCalls: new PerformerCalls(),
       schemaCalls: new SchemaCalls(),
       liveQueues: liveQueuesOf(context),
       loggedFailures: new Map(),
       ...context,
     };
-    this.answerPeers(TRIALS_TOPIC, this.#shared.trialRecords);
+    below.answerPeers(TRIALS_TOPIC, this.#shared.trialRecords);
   }
 
   // Groups of other nodes
 
-  override peerUp(peer: Identity): void {
+  peerUp(peer: Identity): void {
     const { nodeId } = peer;
-    this.skips.peerUp(nodeId);
+    this.#skips.peerUp(nodeId);
     this.#shared.peerCode.peerUp(nodeId);
     this.#shared.trialRecords.peerUp(nodeId);
-    super.peerUp(peer);
+    this.#below.peerUp(peer);
+    this.#askAgain();
   }
 
-  override peerDown(nodeId: number): void {
-    super.peerDown(nodeId);
-    // With `discover`, `askAgain` has done this.
-    if (this.context.options.discover === undefined) this.targets?.reconsider();
+  peerDown(nodeId: number): void {
+    this.#below.peerDown(nodeId);
+    // With `discover`, this may have been the last node with the old code.
+    if (this.#context.options.discover === undefined) this.#targets?.reconsider();
+    else this.#askAgain();
   }
 
-  protected override askAgain(): void {
-    super.askAgain();
-    this.targets?.reconsider();
+  /** Makes whatever waits for the code of other nodes ask them soon. */
+  #askAgain(): void {
+    this.#targets?.reconsider();
     for (const running of this.#running.values())
       for (const { machine } of running) machine.upgrader.peerUp();
   }
 
-  protected override guardOf(request: NodeRequest, guard: Guard | undefined): Guard | undefined {
+  guardOf(request: NodeRequest, guard: Guard | undefined): Guard | undefined {
     const released = this.#released;
     // Every node runs group 0, which has all machines of its release.
     const own = released?.isTarget === false ? this.#running.get(0) : undefined;
@@ -165,18 +183,22 @@ export class TypedServices extends MachineServices {
 
   // What users ask for
 
-  protected override answerOther(request: NodeRequest, options: RequestOptions): Promise<unknown> {
+  answer(request: NodeRequest, options: RequestOptions): Promise<unknown> | undefined {
     const { groupIdx, smId } = request;
-    const found = this.isClosed
+    if (request.kind === 'list') return Promise.resolve(this.#catalog.list(groupIdx));
+    if (request.kind === 'named') return Promise.resolve(this.#catalog.smIdIn(groupIdx, request.smName));
+    const found = this.#isClosed
       ? undefined
       : this.#running.get(groupIdx)?.find(({ machine }) => machine.replica.smId === smId);
-    return found === undefined
-      ? super.answerOther(request, options)
-      : answerTyped(found.machine, request, options, this.#order);
+    return found && answerTyped(found.machine, request, options, this.#order);
+  }
+
+  smIdOf(smName: string): number | undefined {
+    return this.#catalog.smIdOf(smName);
   }
 
   /** An entry of a released machine can carry code, so only the services may write one. `targets` are as `propose` takes them. */
-  override rawRefusal(targets: unknown): GaiosError | undefined {
+  rawRefusal(targets: unknown): GaiosError | undefined {
     const released = this.#released;
     if (released === undefined) return undefined;
     const smIds = [targets]
@@ -188,9 +210,9 @@ export class TypedServices extends MachineServices {
     return new GaiosError('INVALID_ARGUMENT', detail, { facts: { smId }, outcome: 'not-executed' });
   }
 
-  protected override servicesOfHandles(service: MachineService): ServicesOfHandles {
+  servicesOfHandles(service: MachineService): ServicesOfHandles {
     const { performerCalls, schemaCalls } = this.#shared;
-    const own = this.targets?.ownCalls.before(service) ?? service;
+    const own = this.#targets?.ownCalls.before(service) ?? service;
     return {
       service: own,
       laneService: (ownLane) => ({
@@ -203,7 +225,7 @@ export class TypedServices extends MachineServices {
   }
 
   /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_NAME, MASTER_NOT_USED */
-  override perform(
+  perform(
     machineClass: unknown,
     name: string,
     performer: Performer<never>,
@@ -227,23 +249,22 @@ export class TypedServices extends MachineServices {
     };
   }
 
-  override get skipRecords(): readonly SkipRecord[] {
-    return this.skips.records;
+  get skipRecords(): readonly SkipRecord[] {
+    return this.#skips.records;
   }
 
-  override get releasesStatus(): ReleasesStatus | undefined {
-    return this.targets?.status();
+  get releasesStatus(): ReleasesStatus | undefined {
+    return this.#targets?.status();
   }
 
   /** The purge of each machine of a group that runs here. */
-  override purging(groupIdx: number): readonly MachinePurge[] {
+  purging(groupIdx: number): readonly MachinePurge[] {
     return this.#running.get(groupIdx)?.map(({ machine }) => machine.purge) ?? [];
   }
 
-  override status(groupIdx: number): MachinesStatus {
+  status(groupIdx: number): MachinesStatus {
     const running = this.#running.get(groupIdx);
-    const ofBytes = super.status(groupIdx);
-    if (running === undefined) return ofBytes;
+    if (running === undefined) return {};
     const machines: MachineStatus[] = [];
     const unreadableMachines = [];
     for (const { machine, relay } of running) {
@@ -252,38 +273,38 @@ export class TypedServices extends MachineServices {
       else machines.push({ ...status, ...relay.status() });
     }
     const unreadable = unreadableMachines.length > 0 && { unreadableMachines };
-    return { machines, ...unreadable, ...ofBytes, ...this.skips.status(groupIdx) };
+    return { machines, ...unreadable, ...this.#skips.status(groupIdx) };
   }
 
   // What becomes of the groups
 
   /** Called with the machines of a group that is about to start. @throws GaiosError INVALID_ARGUMENT */
-  override take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[] {
+  take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[] {
     // An object that is listed twice is refused later, as a duplicate.
     const replicas = [...new Set(machines)].flatMap((machine) => replicaOf(machine) ?? []);
     for (const replica of replicas) this.#addName(replica);
     for (const replica of replicas) replica.take(groupIdx);
     for (const replica of replicas) this.#noteGroups(replica);
-    if (this.context.isRealTime !== true)
-      for (const replica of replicas) setTestClock(replica, () => this.context.clock.wallMs());
+    if (this.#context.isRealTime !== true)
+      for (const replica of replicas) setTestClock(replica, () => this.#context.clock.wallMs());
     const withFiles = replicas.filter(({ hasFiles }) => hasFiles);
     for (const { definition, smId } of withFiles) {
       delayCommits(definition.machine, {
-        setTimer: (delayMs, callback) => this.context.clock.setTimer(delayMs, callback),
-        committed: (at, error) => this.context.groups.at(at)?.executor.committed(smId, error),
+        setTimer: (delayMs, callback) => this.#context.clock.setTimer(delayMs, callback),
+        committed: (at, error) => this.#context.groups.at(at)?.executor.committed(smId, error),
       });
       if (this.#views.pool !== undefined) allowReaders(definition.machine);
     }
     if (withFiles.length > 0) this.#withFiles.set(groupIdx, withFiles);
-    return machines;
+    return this.#below.take(groupIdx, machines);
   }
 
-  override add(group: AddingGroup, machine: StateMachine): void {
+  add(group: AddingGroup, machine: StateMachine): void {
     const replica = replicaOf(machine);
     if (replica !== undefined) this.#addName(replica);
     replica?.take(group.groupIdx);
     try {
-      super.add(group, machine);
+      this.#below.add(group, machine);
     } catch (error) {
       replica?.emptied();
       throw error;
@@ -293,29 +314,54 @@ export class TypedServices extends MachineServices {
   /** A machine that only an earlier release has may have lost its name to another. @throws GaiosError INVALID_ARGUMENT */
   #addName(replica: MachineReplica): void {
     if (replica.loadRelease === undefined || this.#released?.own.classes.has(replica.smId) === true)
-      this.catalog.names.add(replica);
+      this.#catalog.names.add(replica);
+  }
+
+  builtIn(groupIdx: number): ReturnType<PluginServices['builtIn']> {
+    // Put the registry of the releases in place of the one that only keeps their state.
+    return groupIdx === 0 && this.#released !== undefined
+      ? [this.#released.registry]
+      : this.#below.builtIn(groupIdx);
   }
 
   /** The registry names the machines that this node's own release lacks. Without them, the group would stall. */
-  override hasAllMachines(groupIdx: number): Promise<undefined> | undefined {
-    const first = groupIdx === 0 || this.#released === undefined ? undefined : this.context.groups.at(0);
-    return first?.hasReplayed === false ? first.replayed().then(() => undefined) : undefined;
+  hasAllMachines(groupIdx: number): Promise<undefined> | undefined {
+    const first = groupIdx === 0 || this.#released === undefined ? undefined : this.#context.groups.at(0);
+    return first?.hasReplayed === false
+      ? first.replayed().then(() => this.#below.hasAllMachines(groupIdx))
+      : this.#below.hasAllMachines(groupIdx);
   }
 
-  /** A start that is repeated has the machines of its first attempt. */
-  protected override completeMachines(group: ControlledGroup): void {
+  started(group: ControlledGroup): void {
+    if (this.#isClosed) return;
+    for (const machine of group.machines.users()) this.#serve(group, machine);
+    // Add the machines of other releases that the group lacks. A start that is repeated has the machines of its first attempt.
     this.#released?.complete([], [group], this.#remove);
+    this.#below.started(group);
   }
 
-  override added(group: ControlledGroup, stateMachine: StateMachine): void {
+  added(group: ControlledGroup, machine: StateMachine): void {
+    this.#serve(group, machine);
+    this.#below.added(group, machine);
+  }
+
+  /** Begins to serve a machine, if it is a typed one. */
+  #serve(group: ControlledGroup, stateMachine: StateMachine): void {
     const replica = replicaOf(stateMachine);
-    if (replica === undefined) return super.added(group, stateMachine);
+    if (replica === undefined) return;
     this.#noteGroups(replica);
-    const machine = new MachineEndpoint(group, replica, this.#shared, this.#views, this.skips, this.targets);
+    const machine = new MachineEndpoint(
+      group,
+      replica,
+      this.#shared,
+      this.#views,
+      this.#skips,
+      this.#targets,
+    );
     const effects = new EffectRunner(
       machine,
       (name) => this.#registrations.get(`${replica.smId}/${name}`),
-      () => this.drains.get(group.groupIdx),
+      () => this.#drains.get(group.groupIdx),
     );
     const others = this.#running.get(group.groupIdx) ?? [];
     const relay = new MessageRelay(machine, this.#receivers);
@@ -324,63 +370,75 @@ export class TypedServices extends MachineServices {
     machine.executed();
   }
 
-  override changed(groupIdx: number): void {
-    this.skips.changed(groupIdx);
-    super.changed(groupIdx);
-    this.targets?.review(groupIdx);
-  }
-
-  protected override reviewMachines(groupIdx: number): void {
+  changed(groupIdx: number): void {
+    this.#skips.changed(groupIdx);
     const running = this.#running.get(groupIdx);
     if (running !== undefined) for (const each of running) review(each);
+    this.#below.changed(groupIdx);
+    this.#targets?.review(groupIdx);
   }
 
-  protected override effectsIn(groupIdx: number): readonly EffectRunner[] {
-    return this.#running.get(groupIdx)?.map(({ effects }) => effects) ?? [];
+  finishWork(groupIdx: number, signal: AbortSignal): Promise<void> | undefined {
+    const { clock } = this.#context;
+    const drain = new EffectDrain(
+      clock,
+      () => this.#running.get(groupIdx)?.map(({ effects }) => effects) ?? [],
+    );
+    this.#drains.set(groupIdx, drain);
+    // After the abort, the effects resume at the next poll of the mastership, if this node still has it.
+    signal.addEventListener('abort', () => this.#drains.delete(groupIdx));
+    const finishTasks = (held: AbortSignal): Promise<void> | undefined =>
+      this.#below.finishWork(groupIdx, held);
+    return finishWork({ clock, drain, finishTasks }, signal);
   }
 
-  override mayLag(groupIdx: number, smId?: number): boolean {
+  mayLag(groupIdx: number, smId?: number): boolean {
     const mayLag = ({ machine: { replica, isWatched } }: Running): boolean =>
       replica.smId === (smId ?? replica.smId) && !isWatched;
-    return this.#running.get(groupIdx)?.some(mayLag) === true;
+    return this.#running.get(groupIdx)?.some(mayLag) === true || this.#below.mayLag(groupIdx, smId);
   }
 
-  override stalled(groupIdx: number): void {
-    super.stalled(groupIdx);
-    if (groupIdx === 0 && this.skips.status(0).givenUp !== undefined) this.context.directory.startGroups();
+  stalled(groupIdx: number): void {
+    this.#below.stalled(groupIdx);
+    if (groupIdx === 0 && this.#skips.status(0).givenUp !== undefined) this.#context.directory.startGroups();
   }
 
-  override listed(group: GroupInfo): void {
+  listed(group: GroupInfo): void {
     const { state, life } = group;
-    super.listed(group);
-    this.targets?.reconsider();
+    this.#below.listed(group);
+    this.#targets?.reconsider();
     // A node that loads a checkpoint of the directory may see only the successor of a destroyed group.
     if (state !== 'destroyed' && life === 0) return;
     for (const running of this.#running.values()) for (const { relay } of running) relay.groupDestroyed();
   }
 
-  override ended(groupIdx: number): void {
-    super.ended(groupIdx);
+  ended(groupIdx: number): void {
+    this.#below.ended(groupIdx);
+    for (const each of this.#running.get(groupIdx) ?? []) stop(each);
     for (const { machine } of this.#running.get(groupIdx) ?? []) machine.ended();
     this.#running.delete(groupIdx);
-    if (!this.isClosed) this.skips.ended(groupIdx);
+    if (!this.#isClosed) this.#skips.ended(groupIdx);
   }
 
-  protected override stopWork(groupIdx?: number): void {
-    for (const at of groupIdx === undefined ? this.#running.keys() : [groupIdx])
-      for (const each of this.#running.get(at) ?? []) stop(each);
-    if (groupIdx === undefined) this.targets?.stop();
+  drain(drainMs: number): Promise<void> | undefined {
+    for (const running of this.#running.values()) for (const each of running) stop(each);
+    this.#targets?.stop();
+    return this.#below.drain(drainMs);
   }
 
-  /** The machines' files stay open until `shutdown` has ended, since the groups still execute. */
-  override async close(shutdown: () => Promise<void>): Promise<void> {
+  close(shutdown: () => Promise<void>): Promise<void> {
+    this.#targets?.stop();
+    this.#isClosed = true;
+    return this.#below.close(() => this.#closeMachines(shutdown));
+  }
+
+  /** Ends the machines, and waits for `shutdown`. Their files stay open until then, since the groups still execute. */
+  async #closeMachines(shutdown: () => Promise<void>): Promise<void> {
     const replicas = [...this.#running.values()].flat().map(({ machine }) => machine.replica);
-    this.targets?.stop();
-    this.refuseRequests();
     for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
     const readersEnded = this.#views.close();
     try {
-      await this.skips.close(shutdown);
+      await this.#skips.close(shutdown);
     } finally {
       if (readersEnded !== undefined) await readersEnded;
       const { removed } = this.#shared.trialMarkers;
@@ -391,16 +449,17 @@ export class TypedServices extends MachineServices {
   }
 
   /** Closes the files of the machines that groups were started with, whether they run or not. */
-  override release(): void {
+  release(): void {
     for (const replica of [...this.#withFiles.values()].flat()) replica.release();
+    this.#below.release();
   }
 
   #registryChanged(kept: readonly KeptRelease[]): void {
-    if (this.isClosed) return;
-    this.#released?.complete(kept, this.context.groups.all, this.#remove);
+    if (this.#isClosed) return;
+    this.#released?.complete(kept, this.#context.groups.all, this.#remove);
     for (const running of this.#running.values())
       for (const { machine } of running) machine.upgrader.review();
-    this.targets?.reconsider();
+    this.#targets?.reconsider();
   }
 
   /** Removes a machine, which must not have executed anything. */
@@ -418,9 +477,9 @@ export class TypedServices extends MachineServices {
   };
 
   #noteGroups({ smId, definition: { groups, keyFunctions } }: MachineReplica): void {
-    this.ofClasses.add(smId);
-    if (keyFunctions.size > 0) this.derivingKeys.add(smId);
-    if (groups > 0) this.staticGroups.set(smId, groups);
+    this.#ofClasses.add(smId);
+    if (keyFunctions.size > 0) this.#below.derivingKeys.add(smId);
+    if (groups > 0) this.#below.staticGroups.set(smId, groups);
   }
 }
 

@@ -10,7 +10,6 @@ import {
   type ListedMachine,
   type ListedMember,
   type Listing,
-  type MachineCatalog,
 } from '@gaios/services/internal';
 import { MachineNames, smNameOf } from './names.ts';
 
@@ -28,7 +27,7 @@ export interface CatalogParts {
   readonly machinesIn: (groupIdx: number) => readonly Catalogued[];
 }
 
-export class Catalog implements MachineCatalog {
+export class Catalog {
   readonly names = new MachineNames();
   readonly #parts: CatalogParts;
   /** By member. A conversion takes milliseconds, and any client may ask. */

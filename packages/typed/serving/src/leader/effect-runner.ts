@@ -8,15 +8,8 @@ import type { StoredEffect } from '@gaios/machine';
 import type { EffectOutcome } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
-import {
-  GiveUp,
-  type Performer,
-  SparseLog,
-  type Drained,
-  type EffectDrain,
-  type RunningAttempt,
-  Mastership,
-} from '@gaios/services/internal';
+import { GiveUp, type Performer, SparseLog, Mastership } from '@gaios/services/internal';
+import type { Drained, EffectDrain, RunningAttempt } from './effect-drain.ts';
 import { EffectQueue, type Turn } from './effect-queue.ts';
 import { EffectOutcomes, REMOVAL_BYTES } from './effect-outcomes.ts';
 import type { Backlog } from '../machines/backlog.ts';

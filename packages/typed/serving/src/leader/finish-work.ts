@@ -1,8 +1,8 @@
 /** The order in which the master's work in a group ends before balancing hands the group over: first effects, and then tasks. */
 
 import type { Clock } from '@gaios/sm-base';
+import { FINISH_MS } from '@gaios/services/internal';
 import type { EffectDrain } from './effect-drain.ts';
-import { FINISH_MS } from './master-tasks.ts';
 
 /** The longest that tasks are kept from running, ms. An attempt that began while they were ending may take far longer. */
 const TASKS_HELD_MS = 2 * FINISH_MS;
@@ -14,7 +14,7 @@ interface Work {
   readonly finishTasks: (signal: AbortSignal) => Promise<void> | undefined;
 }
 
-/** See `Services.finishWork`. Tasks go on during the drain, since performers may take long. */
+/** See `MachineLifecycle.finishWork`. Tasks go on during the drain, since performers may take long. */
 export const finishWork = (work: Work, signal: AbortSignal): Promise<void> | undefined =>
   work.drain.done()?.then(() => endTasks(work, signal)) ?? endTasks(work, signal);
 
