@@ -2,7 +2,7 @@
 
 import type { Due } from '@gaios/engine/internal';
 import type { LiveAnswer } from '@gaios/handles/internal';
-import { LANES, type Lane } from './fair-queue.ts';
+import { LANES, type Job, type Lane } from './fair-queue.ts';
 
 /** A request that has passed its read barrier. A position counts the changes of the machine, in the unit of its `LiveSource`. */
 export interface PollRequest<Query> {
@@ -26,7 +26,7 @@ export interface PollRequest<Query> {
 }
 
 /** The requests that share the runs of a query. A watch outlives its requests while it has a place in the sweep, which the next request inherits. */
-export class Watch<Query> {
+export class Watch<Query> implements Job {
   readonly key: string;
   readonly stateKey: string | undefined;
   readonly polls = new Set<Poll<Query>>();
@@ -42,10 +42,27 @@ export class Watch<Query> {
   isInSweep = false;
   /** The best lane in which the watch waits. */
   lane: Lane = LANES.sweep;
+  #oldest: Poll<Query> | undefined;
+  readonly #sweep: (watch: Watch<Query>) => number | Promise<number>;
 
-  constructor({ key, stateKey }: PollRequest<Query>) {
+  constructor(
+    { key, stateKey }: PollRequest<Query>,
+    sweep: (watch: Watch<Query>) => number | Promise<number>,
+  ) {
     this.key = key;
     this.stateKey = stateKey;
+    this.#sweep = sweep;
+  }
+
+  /** The oldest request, whose query the watch runs. Read it only while the watch has a request. */
+  get oldest(): Poll<Query> {
+    if (this.#oldest?.isOver !== false) this.#oldest = this.polls.values().next().value;
+    return this.#oldest as Poll<Query>;
+  }
+
+  /** Takes the watch's turn in the sweep. */
+  run(): number | Promise<number> {
+    return this.#sweep(this);
   }
 }
 

@@ -86,21 +86,24 @@ export class Watches<Query> {
   add(request: PollRequest<Query>, lane: Lane, seenAt?: number): Poll<Query> {
     const { clock, deadlines } = this.#context;
     const { key, signal } = request;
-    const watch = this.#joinable.get(key) ?? new Watch(request);
+    const watch = this.#joinable.get(key) ?? new Watch(request, this.#sweep);
     if (this.#source.sharesRuns) this.#joinable.set(key, watch);
     else this.#joinable.delete(key);
+    const poll = new Poll(request, watch, this.#ended);
     if (watch.polls.size === 0) {
       watch.subject = request.subject;
       watch.wokenAt = 0;
     }
-    const poll = new Poll(request, watch, this.#ended);
     watch.polls.add(poll);
     this.#polls.add(poll);
     deadlines.set(poll, clock.monotonicMs() + (signal?.aborted === true ? 0 : request.waitMs));
     signal?.addEventListener('abort', poll.onDue);
     if (watch.state === 'running') return poll;
     if (seenAt !== undefined && watch.state !== 'due') this.#awaitChange(watch, seenAt);
-    else this.#enqueue(watch, lane);
+    else {
+      this.#leaveCurrent(watch);
+      this.#enqueue(watch, lane);
+    }
     return poll;
   }
 
@@ -189,6 +192,8 @@ export class Watches<Query> {
   #awaitChange(watch: Watch<Query>, ranAt: number): void {
     if (watch.polls.size === 0) return this.#vacate(watch);
     const { changedAt, keyed } = this.#source;
+    // A request that brings a fresh result may join a watch that is current.
+    this.#leaveCurrent(watch);
     if (ranAt < 0 || (ranAt < changedAt && keyed === undefined)) return this.#wake(watch, changedAt);
     watch.state = 'current';
     watch.ranAt = ranAt;
@@ -232,8 +237,11 @@ export class Watches<Query> {
 
   /** Makes the current queries of a key due, unless they have seen the position. */
   #wakeKey(stateKey: string | undefined, position: number): void {
-    for (const watch of this.#current.get(stateKey) ?? [])
-      if (watch.ranAt < position) this.#wake(watch, this.#source.changedAt);
+    for (const watch of this.#current.get(stateKey) ?? []) {
+      if (watch.ranAt >= position) continue;
+      this.#leaveCurrent(watch);
+      this.#wake(watch, this.#source.changedAt);
+    }
   }
 
   #wake(watch: Watch<Query>, changedAt: number): void {
@@ -241,15 +249,14 @@ export class Watches<Query> {
     this.#enqueue(watch, LANES.sweep);
   }
 
-  /** Makes a watch due. It gets a place in the sweep whatever its lane, so that every query runs even if the lanes are wrong. */
+  /** Makes a watch due, which must not be in `#current`. It gets a place in the sweep whatever its lane, so that every query runs even if the lanes are wrong. */
   #enqueue(watch: Watch<Query>, lane: Lane): void {
-    this.#leaveCurrent(watch);
     watch.state = 'due';
-    const suggested = this.#source.laneOf?.(firstOf(watch).request.query) ?? lane;
+    const suggested = this.#source.laneOf?.(watch.oldest.request.query) ?? lane;
     this.#promote(watch, suggested < lane ? suggested : lane);
     if (watch.isInSweep) return;
     watch.isInSweep = true;
-    this.#queue.add({ subject: watch.subject, run: () => this.#sweep(watch) });
+    this.#queue.add(watch);
   }
 
   #promote(watch: Watch<Query>, lane: Lane): void {
@@ -262,20 +269,17 @@ export class Watches<Query> {
     this.#queue.add({ subject: watch.subject, run }, lane);
   }
 
-  #sweep(watch: Watch<Query>): number | Promise<number> {
+  readonly #sweep = (watch: Watch<Query>): number | Promise<number> => {
     watch.isInSweep = false;
     if (watch.state === 'idle') this.#vacate(watch);
     return this.#turn(watch);
-  }
+  };
 
   /** Runs the query, unless it has had its turn in another lane. */
   #turn(watch: Watch<Query>): number | Promise<number> {
     if (watch.state !== 'due') return 0;
     watch.state = 'running';
     watch.runs++;
-    return this.#source.run(firstOf(watch));
+    return this.#source.run(watch.oldest);
   }
 }
-
-/** Returns the oldest request of a watch that is due, which always has one. */
-const firstOf = <Query>({ polls }: Watch<Query>): Poll<Query> => polls.values().next().value as Poll<Query>;
