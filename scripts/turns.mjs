@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { root } from './workspace.mjs';
 
 /** The CPU seconds that the long files of every landing may take, and those of one turn. They leave a slow machine a few minutes. */
-export const SECONDS_MAX = { every: 1120, turn: 800 };
+export const SECONDS_MAX = { every: 940, turn: 800 };
 
 const TABLE = join(root, '.ci/long-tests.txt');
 const HEADING = '# turn, CPU seconds, file. `node scripts/place-tests.mjs FILE…` adds or updates rows.\n';

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { committedNumber } from '../../scripts/turns.mjs';
 import { expectCopy, expectCutTexts, expectDiaries, expectHandlerGivenUp } from './diaries-checks.ts';
 import { expectImportContinued, expectTags, expectTrialNotRepeated } from './diaries-checks.ts';
 import { returnForgotten } from './autopilot-archive.ts';
@@ -25,9 +26,12 @@ import { expectFork, expectWallets } from './wallets-checks.ts';
 import { expectDispute, expectEditNoticed, expectMarks, expectWords } from './words-archive.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
-const archives = readdirSync(DATA, { recursive: true, encoding: 'utf8' }).filter((path) =>
-  /\.tar\.[gx]z$/.test(path),
-);
+/** A landing has time for a third of the archives, and three landings in a row open them all. Any other run opens them all. */
+const SHARES = process.env.CI === 'true' ? 3 : 1;
+const archives = readdirSync(DATA, { recursive: true, encoding: 'utf8' })
+  .filter((path) => /\.tar\.[gx]z$/.test(path))
+  .toSorted()
+  .filter((_, at) => at % SHARES === committedNumber() % SHARES);
 
 let scratch = '';
 beforeEach(() => {
