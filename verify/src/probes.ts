@@ -1,6 +1,7 @@
 /** The probes of the engine. A probe throws if its rule is broken. To add some, spread another table into this one. */
 
 import { copyProbes } from './bytes/copy-probes.ts';
+import { batchingProbes } from './bytes/batching-probes.ts';
 import { holdProbes } from './bytes/hold-probes.ts';
 import { loadProbes } from './bytes/load-probes.ts';
 import { byteProbes } from './bytes/probes.ts';
@@ -35,6 +36,7 @@ export const probes = {
   ...copyProbes,
   ...loadProbes,
   ...holdProbes,
+  ...batchingProbes,
   ...valueTypeProbes,
   ...integerProbes,
   ...mixedProbes,

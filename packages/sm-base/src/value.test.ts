@@ -7,6 +7,7 @@ import {
   changesConfiguration,
   decodeBatch,
   encodeBatch,
+  everySmId,
   type Batch,
   type Proposal,
 } from './value.ts';
@@ -183,5 +184,24 @@ describe('value framing', () => {
         expect(fateOf(bytes.subarray(0, cut % bytes.length))).toBe('STORAGE_DAMAGED');
       }),
     );
+  });
+});
+
+describe('everySmId', () => {
+  test('agrees with the decoded proposals, also for a frame in the middle of its memory', () => {
+    fc.assert(
+      fc.property(batch, fc.constantFrom(0, 1, SYSTEM_SM_ID), ({ timeMs, proposals }, refused) => {
+        const bytes = encodeBatch({ timeMs, proposals }, (size) => new Uint8Array(size + 9).subarray(5, -4));
+        const expected = proposals.length > 0 && proposals.every(({ smId }) => smId !== refused);
+        expect(everySmId(bytes, (smId) => smId !== refused)).toBe(expected);
+      }),
+    );
+  });
+
+  test('is false for a frame that is cut off before the head of an entry', () => {
+    const [one] = fc.sample(proposal, 1);
+    const bytes = encodeBatch({ timeMs: 1, proposals: [{ ...one, payload: new Uint8Array(0) }] });
+    for (let length = 0; length < bytes.length; length++)
+      expect(everySmId(bytes.slice(0, length), () => true)).toBe(false);
   });
 });

@@ -418,4 +418,10 @@ export const executionBugs = {
       replace: '(row.results[0]?.number ?? floor) < 0',
     },
   ),
+  'undelayed-follower-lags': bug(
+    'state',
+    'a follower puts off execution although `announceDelayMs` is 0',
+    probe('valueBatches'),
+    { file: engine('group/follower-batching'), find: ' || group.tuning.announceDelayMs === 0', replace: '' },
+  ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

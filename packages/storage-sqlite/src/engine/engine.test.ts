@@ -131,6 +131,26 @@ test('commits in flight begin on pages of their own, and the journal turns when 
   expect(engine.commitsAtOnce).toBe(2);
 });
 
+test.each([
+  [500, 'its bytes', 1_700, 1_900],
+  [10_000, 'the count of commits', 512, 512],
+  [50_000, 'its largest size', 160, 170],
+  [300_000, 'its bytes, so that they go directly to a segment', 4, 4],
+])('with commits of %i bytes, the first journal file is full by %s', (bytes, _, least, most) => {
+  const folder = mkdtempSync(join(tmpdir(), 'gaios-engine-'));
+  const store = Engine.open({ ...optionsOf(folder), synchronous: 'off', journalBytesMax: 8 * 2 ** 20 });
+  store.maintain();
+  let count = 0;
+  do {
+    const record = { instanceId: ++count, ballot: 1, chosen: true, value: new Uint8Array(bytes) };
+    store.commit([{ groupIdx: 0, records: [record] }]);
+  } while (!store.needsMaintenance);
+  store.close();
+  rmSync(folder, { recursive: true });
+  expect(count).toBeGreaterThanOrEqual(least);
+  expect(count).toBeLessThanOrEqual(most);
+});
+
 test('compaction does not write records again that another commit in flight deletes', () => {
   const small = {
     bufferBytesMin: 20_000,

@@ -14,3 +14,14 @@ test.each(lengths.flatMap((length) => [false, true].map((mask) => ({ length, mas
     expect(sealMessage(fields, mask)).toEqual(Buffer.concat(Sender.frame(sealFrame(fields), options)));
   },
 );
+
+test.each([
+  [100, true],
+  [200, false],
+])('a message with %i bytes overwrites all that it uses of the given memory, if it fits', (length, fits) => {
+  const fields = { type: frameTypes.payload, sequence: 5, body: Buffer.alloc(length, 7) };
+  const memory = Buffer.alloc(200, 0xff);
+  const message = sealMessage(fields, true, memory);
+  expect(message).toEqual(sealMessage(fields, true));
+  expect(message.buffer === memory.buffer).toBe(fits);
+});
