@@ -73,9 +73,9 @@ export const encodeCoalesced = (message: CoalescedMessage): Uint8Array => {
   const checksums = beginField(bytes, instanceIds + wide, CHECKSUMS, narrow);
   at = checksums + narrow;
   for (let row = 0; row < steps.length; row++) {
-    const { groupIdx, gid: identity, step } = steps[row]!;
+    const { groupIdx, historyId, step } = steps[row]!;
     view.setUint32(groups + 4 * row, groupIdx, true);
-    view.setFloat64(gids + 8 * row, identity, true);
+    view.setFloat64(gids + 8 * row, historyId, true);
     view.setFloat64(ballots + 8 * row, step.ballot, true);
     view.setFloat64(instanceIds + 8 * row, step.instanceId, true);
     view.setUint32(checksums + 4 * row, step.checksum, true);
@@ -170,7 +170,7 @@ export const decodeCoalesced = (bytes: Uint8Array): CoalescedMessage => {
   const steps: (GroupVote | GroupProposal)[] = [];
   for (let row = 0; row < count; row++) {
     const groupIdx = group.decode(view.getUint32(groups + 4 * row, true), 'groups');
-    const identity = gid.decode(view.getFloat64(gids + 8 * row, true), 'gids');
+    const historyId = gid.decode(view.getFloat64(gids + 8 * row, true), 'gids');
     const at = ballot.decode(view.getFloat64(ballots + 8 * row, true), 'ballots');
     const instanceId = instance.decode(view.getFloat64(instanceIds + 8 * row, true), 'instanceIds');
     const checksum = view.getUint32(checksums + 4 * row, true);
@@ -182,8 +182,8 @@ export const decodeCoalesced = (bytes: Uint8Array): CoalescedMessage => {
         checksum,
         value: value.decode(reader.bytes(VALUES, 'values'), 'values'),
       };
-      steps.push({ groupIdx, gid: identity, life, step });
-    } else steps.push({ groupIdx, gid: identity, step: { instanceId, ballot: at, checksum } });
+      steps.push({ groupIdx, historyId, life, step });
+    } else steps.push({ groupIdx, historyId, step: { instanceId, ballot: at, checksum } });
   }
   if (reader.has(VALUES) && isAccept) throw uneven('values');
   return isAccept

@@ -40,7 +40,7 @@ const encode = (...messages: Message[]): Uint8Array =>
   new Uint8Array(
     encodePayload({
       kind: 'messages',
-      messages: messages.map((message) => ({ groupIdx: 7, gid: 9, message })),
+      messages: messages.map((message) => ({ groupIdx: 7, historyId: 9, message })),
     }),
   );
 
@@ -67,7 +67,7 @@ describe('round trip', () => {
   test.each(anyKind)('%s', (kind) => {
     fc.assert(
       fc.property(messageOf(kind), (message) => {
-        expect(decodeOne(encode(message))).toStrictEqual({ groupIdx: 7, gid: 9, message });
+        expect(decodeOne(encode(message))).toStrictEqual({ groupIdx: 7, historyId: 9, message });
       }),
       { numRuns: 200 },
     );
@@ -75,7 +75,7 @@ describe('round trip', () => {
 
   test('of a message with the incarnation of its group', () => {
     const message = { kind: 'AskForLearn', from: 3 } as const;
-    const messages = [{ groupIdx: 7, life: 3, gid: 0, message }];
+    const messages = [{ groupIdx: 7, life: 3, historyId: 0, message }];
     expect(decodePayload(encodePayload({ kind: 'messages', messages }))).toMatchObject({ messages });
   });
 
@@ -168,7 +168,7 @@ describe('round trip', () => {
         const steps = message.proposals ?? message.votes;
         const columns = {
           groups: steps.map(({ groupIdx }) => groupIdx),
-          gids: steps.map(({ gid }) => gid),
+          gids: steps.map(({ historyId }) => historyId),
           ballots: steps.map(({ step }) => step.ballot),
           instanceIds: steps.map(({ step }) => step.instanceId),
           checksums: steps.map(({ step }) => step.checksum),
@@ -505,7 +505,7 @@ describe('caches that are shared by payloads', () => {
 
   test('return the right storageId if several alternate', () => {
     for (const order of [ids, ids.toReversed(), [...ids, ...ids]]) {
-      const messages = order.map((id) => ({ groupIdx: 7, gid: 9, message: reply(id) }));
+      const messages = order.map((id) => ({ groupIdx: 7, historyId: 9, message: reply(id) }));
       expect(decodePayload(encodePayload({ kind: 'messages', messages }))).toMatchObject({ messages });
     }
   });
@@ -534,7 +534,7 @@ describe('caches that are shared by payloads', () => {
       expect(() => encode(accept(failing))).toThrow(/in the middle/);
       return encodePayload({
         kind: 'messages',
-        messages: [{ groupIdx: 7, gid: 9, message: accept(value) }],
+        messages: [{ groupIdx: 7, historyId: 9, message: accept(value) }],
       });
     });
     const read = payloads.map((bytes) => {
@@ -566,7 +566,7 @@ describe('from a later version', () => {
     const bytes = Buffer.concat([unknown.finish(), encode({ kind: 'AskForLearn', from: 3 })]);
     expect(decodePayload(bytes)).toEqual({
       kind: 'messages',
-      messages: [{ groupIdx: 7, gid: 9, message: { kind: 'AskForLearn', from: 3 } }],
+      messages: [{ groupIdx: 7, historyId: 9, message: { kind: 'AskForLearn', from: 3 } }],
       skipped: 1,
     });
   });

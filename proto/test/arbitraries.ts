@@ -147,7 +147,7 @@ export const anyKind = Object.keys(byKind) as MessageKind[];
 
 const groupMessage = record({
   groupIdx: upTo(0, 65_535),
-  gid: counter,
+  historyId: counter,
   message: fc.constantFrom(...anyKind).chain(messageOf),
 });
 
@@ -340,7 +340,7 @@ export const anyForwardKind = Object.keys(byForwardKind) as ForwardMessageKind[]
 export const forwardMessageOf = (kind: ForwardMessageKind): Arbitrary<ForwardMessage> =>
   (byForwardKind[kind] as Arbitrary<object>).map((fields) => ({ kind, ...fields }) as ForwardMessage);
 
-const groupVote = { groupIdx, gid: counter };
+const groupVote = { groupIdx, historyId: counter };
 const vote = { instanceId, ballot, checksum };
 const byCoalescedKind: { readonly [K in CoalescedMessageKind]: Arbitrary<CoalescedMessageOf<K>> } = {
   CoalescedAccept: few(record({ ...groupVote, life: checksum, step: record({ ...vote, value }) }), 1).map(

@@ -17,7 +17,7 @@ import {
 import { decodePayload, encodePayload } from '@gaios/proto';
 import { WebSocketTransport } from '@gaios/transport-ws';
 import { systemClock, systemRandom, type Identity } from 'gaios';
-import { GID, GROUP, openStore, systemTime, writeState, type StateOptions } from './fixture.ts';
+import { HISTORY_ID, GROUP, openStore, systemTime, writeState, type StateOptions } from './fixture.ts';
 import { PlainCopy } from './plain-copy.ts';
 import { residentBytes } from '../harness/usage.ts';
 import { serveChild } from '../harness/serve-child.ts';
@@ -100,7 +100,7 @@ class Side {
         load: { transfers: 0 },
         send: (to, message) => send(to, encodePayload({ kind: 'checkpoint', message })),
         event: (event) => this.#told(event),
-        gid: () => GID,
+        historyId: () => HISTORY_ID,
         peers: () => [peer.nodeId],
         chosenUpTo: () => this.chosenUpTo,
         isCaughtUp: () => true,

@@ -12,7 +12,7 @@ import {
 import { manifestCodec } from '@gaios/proto';
 
 export const GROUP = 0;
-export const GID = 4711;
+export const HISTORY_ID = 4711;
 export const MACHINE = 1;
 
 /** There are few deadlines, so each has its own timer. */
@@ -46,7 +46,7 @@ export const openStore = (root: string): Promise<CheckpointStore> =>
 export const facts = (
   instanceId: number,
 ): { gid: number; instanceId: number; checksum: number; configuration: Uint8Array } => ({
-  gid: GID,
+  gid: HISTORY_ID,
   instanceId,
   checksum: 1,
   configuration: new Uint8Array([1]),

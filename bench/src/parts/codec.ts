@@ -19,7 +19,7 @@ const payloadOf = (values: number): PeerPayload => {
       value: new Uint8Array(VALUE_BYTES).fill(7),
     })),
   };
-  return { kind: 'messages', messages: [{ groupIdx: 7, gid: 123_456_789, message }] };
+  return { kind: 'messages', messages: [{ groupIdx: 7, historyId: 123_456_789, message }] };
 };
 
 export const measureCodec = (

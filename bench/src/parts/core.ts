@@ -12,7 +12,7 @@ import { repeat, type PartOptions, type PartResult } from './part.ts';
 interface Letter {
   readonly from: Speaker;
   readonly to: number;
-  readonly gid: number;
+  readonly historyId: number;
   readonly message: Message;
 }
 
@@ -46,7 +46,7 @@ class MemoryCluster {
         groupIdx: 0,
         self: { ...speakerOf(nodeId), boot: 1 },
         initialMembers,
-        gidProposal: 1000 + nodeId,
+        historyIdProposal: 1000 + nodeId,
         tuning,
         drainBeforePropose: false,
         ports: {
@@ -83,7 +83,8 @@ class MemoryCluster {
       const nowMs = performance.now();
       const wallMs = Date.now();
       for (const replica of this.#replicas.values()) replica.clock(nowMs, wallMs);
-      for (const { from, to, gid, message } of letters) this.#replicas.get(to)?.receive(from, message, gid);
+      for (const { from, to, historyId, message } of letters)
+        this.#replicas.get(to)?.receive(from, message, historyId);
       for (const [nodeId, replica] of this.#replicas) this.#turn(nodeId, replica);
     } while (this.#letters.length > 0);
   }
@@ -98,9 +99,9 @@ class MemoryCluster {
   #perform(nodeId: number, replica: Replica, { sends, chosen }: Effects): boolean {
     let isInput = false;
     const from = speakerOf(nodeId);
-    for (const { to, gid, message } of sends) {
-      if (to !== nodeId) this.#letters.push({ from, to, gid, message });
-      else replica.receive(from, message, gid);
+    for (const { to, historyId, message } of sends) {
+      if (to !== nodeId) this.#letters.push({ from, to, historyId, message });
+      else replica.receive(from, message, historyId);
       isInput ||= to === nodeId;
     }
     const last = chosen.at(-1);

@@ -12,7 +12,7 @@ import {
   type ManifestFile,
   type TransferEvent,
 } from '../src/index.ts';
-import { GID, GROUP, noise, World, writeCheckpoint, type TestNode } from './world.ts';
+import { HISTORY_ID, GROUP, noise, World, writeCheckpoint, type TestNode } from './world.ts';
 
 const shaOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
@@ -23,7 +23,7 @@ const dbFile: ManifestFile = { smId: 1, path: 'db', size: db.length, sha256: sha
 
 const honest: Manifest = {
   groupIdx: GROUP,
-  gid: GID,
+  gid: HISTORY_ID,
   instanceId: 500,
   checksum: 1,
   configuration: new Uint8Array([1]),

@@ -8,11 +8,11 @@ import {
   type Snapshot,
 } from '@gaios/sm-base';
 import type { FrozenGroup } from '../src/index.ts';
-import { GID, GROUP } from './world.ts';
+import { HISTORY_ID, GROUP } from './world.ts';
 
 export const frozen: FrozenGroup = {
   groupIdx: GROUP,
-  gid: GID,
+  gid: HISTORY_ID,
   instanceId: 100,
   checksum: 9,
   configuration: new Uint8Array([1]),

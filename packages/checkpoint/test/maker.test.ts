@@ -12,7 +12,7 @@ import {
   withoutCheckpoints,
 } from '../src/index.ts';
 import { Bytes, Files, frozen, put } from './machines.ts';
-import { GID, GROUP, noise, openStore, timeOf, writeCheckpoint } from './world.ts';
+import { HISTORY_ID, GROUP, noise, openStore, timeOf, writeCheckpoint } from './world.ts';
 
 class Plain extends StateMachine {
   readonly smId = 9;
@@ -47,7 +47,7 @@ describe('making a checkpoint', () => {
     bytes.execute(new TextEncoder().encode('later'));
     const made = await making.run({ store });
     expect(made.manifest).toMatchObject({
-      gid: GID,
+      gid: HISTORY_ID,
       instanceId: 100,
       checksum: 9,
       machines: [

@@ -1,7 +1,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { chooseSender, type CheckpointMessage, type Offer } from '../src/index.ts';
 import { internalsOf } from '../src/internal.ts';
-import { contentOf, GID, GROUP, noise, World, writeCheckpoint, type TestFile } from './world.ts';
+import { contentOf, HISTORY_ID, GROUP, noise, World, writeCheckpoint, type TestFile } from './world.ts';
 
 const medium: TestFile = { smId: 2, path: 'c', bytes: noise(70_001, 3) };
 const state: readonly TestFile[] = [
@@ -69,22 +69,22 @@ describe('a transfer', () => {
     expect(world.node(1).count('asking')).toBe(1);
   });
 
-  test('reaches an empty node, which does not know the gid of the group yet', async () => {
+  test('reaches an empty node, which does not know the history id of the group yet', async () => {
     const world = new World();
     await pair(world);
-    world.node(1).gid = 0;
+    world.node(1).historyId = 0;
     world.node(1).exchange.fetcher.need();
     await expectInstalled(world);
     await world.clock.advance(5000);
     expect(world.node(2).exchange.provider.holds()).toEqual([]);
   });
 
-  test('is accepted if it was made before a repair changed the gid, but not with any other gid', async () => {
+  test('is accepted if it was made before a repair changed the history id, but not with any other history id', async () => {
     const world = new World();
     await pair(world);
     for (const node of [world.node(1), world.node(2)]) {
-      node.gid = 78;
-      [node.formerGid, node.repairedAt] = [GID, 999];
+      node.historyId = 78;
+      [node.formerHistoryId, node.repairedAt] = [HISTORY_ID, 999];
     }
     world.node(1).exchange.fetcher.need();
     await world.clock.runUntil(() => world.node(1).count('failed') > 0, 10_000);
@@ -96,7 +96,7 @@ describe('a transfer', () => {
   test('is not sent to another incarnation of the group', async () => {
     const world = new World();
     await pair(world);
-    world.node(1).gid = 78;
+    world.node(1).historyId = 78;
     world.node(1).exchange.fetcher.need();
     await world.clock.advance(10_000);
     expect([world.node(1).count('receiving'), world.node(1).installed]).toEqual([0, []]);

@@ -21,7 +21,7 @@ import {
 
 export const ROOT = '/data/checkpoints';
 export const GROUP = 3;
-export const GID = 77;
+export const HISTORY_ID = 77;
 
 /** Like `Deadlines` of packages/engine, but with one timer per deadline. */
 export const timeOf = (clock: Clock): Time => {
@@ -79,7 +79,7 @@ export const writeCheckpoint = async (
   await writer.addFramework([new TextEncoder().encode(`framework at ${instanceId}`)]);
   for (const smId of new Set(files.map((file) => file.smId))) writer.addMachine(smId, instanceId);
   for (const { smId, path, bytes } of files) await writer.addFile(smId, path, [bytes]);
-  return writer.finish({ gid: GID, instanceId, checksum: 7, configuration: new Uint8Array([1, 2]) });
+  return writer.finish({ gid: HISTORY_ID, instanceId, checksum: 7, configuration: new Uint8Array([1, 2]) });
 };
 
 /** Bytes that cannot be compressed. */
@@ -112,10 +112,10 @@ export class TestNode {
   isSound = true;
   minChosen = 1;
   failInstalls = 0;
-  gid = GID;
-  /** Up to this instance, the group had the gid `formerGid`. */
+  historyId = HISTORY_ID;
+  /** Up to this instance, the group had the history id `formerHistoryId`. */
   repairedAt = 0;
-  formerGid = 0;
+  formerHistoryId = 0;
   load: SharedLoad = { transfers: 0 };
   up = false;
   store!: CheckpointStore;
@@ -147,8 +147,9 @@ export class TestNode {
         load: this.load,
         send: (to, message) => this.world.send(this.id, to, message),
         event: (event) => void this.events.push(event),
-        gid: () => this.gid,
-        isOurs: ({ gid, instanceId }) => gid === (instanceId <= this.repairedAt ? this.formerGid : this.gid),
+        historyId: () => this.historyId,
+        isOurs: ({ gid, instanceId }) =>
+          gid === (instanceId <= this.repairedAt ? this.formerHistoryId : this.historyId),
         peers: () => [...this.world.nodes.keys()].filter((id) => id !== this.id),
         chosenUpTo: () => this.chosenUpTo,
         isUp: (peer) => this.world.node(peer).up,
@@ -203,7 +204,7 @@ export class TestNode {
     await this.store.framework(checkpoint);
     if (this.failInstalls-- > 0) throw new Error('not this time');
     this.installed.push(checkpoint);
-    this.gid = checkpoint.manifest.gid;
+    this.historyId = checkpoint.manifest.gid;
     this.chosenUpTo = checkpoint.manifest.instanceId;
   }
 }

@@ -12,7 +12,7 @@ export type {
 export { MembershipChanger } from './changer.ts';
 export type { CoreRules } from './core-rules.ts';
 export {
-  areGids,
+  areHistoryIds,
   decodeCommand,
   encodeCommand,
   GROUP_IDX_MAX,

@@ -97,7 +97,7 @@ export class World {
 
   step(): void {
     this.round++;
-    this.#draw();
+    this.#replaceFormerDisks();
     this.#learn();
     this.#elect();
     this.#settlePending();
@@ -106,7 +106,7 @@ export class World {
   }
 
   /** A disk that has lost its binding is never bound again, so its node starts with a new one. */
-  #draw(): void {
+  #replaceFormerDisks(): void {
     for (const [nodeId, { storageId }] of this.nodes) {
       if (this.configuration.formerDisks?.includes(storageId)) this.wipe(nodeId);
     }

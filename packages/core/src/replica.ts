@@ -206,14 +206,20 @@ export class Replica implements ReplicaInputs {
     this.state.wallMs = wallMs;
   }
 
-  receive(from: Speaker, message: Message, gid: number): boolean {
+  receive(from: Speaker, message: Message, historyId: number): boolean {
     if (this.state.stopped !== undefined && !ANSWERED_WHEN_STOPPED.has(message.kind)) return false;
-    const reason = this.#refusal(from, message, gid);
+    const reason = this.#refusal(from, message, historyId);
     if (reason !== undefined) {
-      this.#out.event({ kind: 'messageRejected', peer: from.nodeId, message: message.kind, gid, reason });
+      this.#out.event({
+        kind: 'messageRejected',
+        peer: from.nodeId,
+        message: message.kind,
+        historyId,
+        reason,
+      });
       return true;
     }
-    if (gid !== 0) this.state.heardGid = gid;
+    if (historyId !== 0) this.state.heardHistoryId = historyId;
     (this.#handlers[message.kind] as (from: Speaker, message: Message) => void)(from, message);
     this.#settle();
     return !this.#isOnlyCounted(message);
@@ -464,11 +470,11 @@ export class Replica implements ReplicaInputs {
   /**
    * Why a message is refused: it is of another incarnation of the group, or its ballot does not belong to its sender.
    */
-  #refusal(from: Speaker, message: Message, gid: number): string | undefined {
+  #refusal(from: Speaker, message: Message, historyId: number): string | undefined {
     const mine = this.state.configuration.gid;
-    const isForeign = gid !== 0 && mine !== 0 && gid !== mine;
-    if (isForeign && !isFromCertainPast(this.state.configuration, gid, message))
-      return `gid ${gid} is not this group's ${mine}`;
+    const isForeign = historyId !== 0 && mine !== 0 && historyId !== mine;
+    if (isForeign && !isFromCertainPast(this.state.configuration, historyId, message))
+      return `gid ${historyId} is not this group's ${mine}`;
     if (!OWNED.has(message.kind)) return undefined;
     const { ballot } = message as { ballot: Ballot };
     if (!isBallot(ballot)) return `${ballot} is not a valid ballot`;

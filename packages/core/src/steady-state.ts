@@ -84,17 +84,17 @@ export class SteadyState implements ReplicaSteps {
     return { next, to, effects: this.#take() };
   }
 
-  accept(from: Speaker, gid: number, next: NextInstance): Effects | undefined {
+  accept(from: Speaker, historyId: number, next: NextInstance): Effects | undefined {
     const { leader, learner } = this.#state;
     const { acceptor, learner: learning } = this.#parts;
     const { ballot, instanceId, value, checksum } = next;
-    if (!this.#isSettledUnder(from, ballot, gid) || !this.#isNext(instanceId, ballot)) return undefined;
+    if (!this.#isSettledUnder(from, ballot, historyId) || !this.#isNext(instanceId, ballot)) return undefined;
     leader.chosenUpTo = Math.max(leader.chosenUpTo, instanceId - 1);
     learning.advance();
     // If the checksums of the two logs differ, leave the fast path. The handler of `Accept` continues from this state,
     // and reports the difference.
     if (learner.checksum !== checksum) return undefined;
-    this.#state.heardGid = gid;
+    this.#state.heardHistoryId = historyId;
     learning.hear(from.nodeId, instanceId - 1);
     acceptor.hold(ballot, { instanceId, value });
     return this.#take();
@@ -102,7 +102,7 @@ export class SteadyState implements ReplicaSteps {
 
   count(
     voters: readonly Speaker[],
-    gid: number,
+    historyId: number,
     { ballot, instanceId, checksum }: Vote,
   ): Effects | undefined {
     const { proposer, learner, configuration } = this.#state;
@@ -110,11 +110,11 @@ export class SteadyState implements ReplicaSteps {
     if (proposer.role !== 'leader' || proposer.ballot !== ballot || proposer.inflight.size !== 1)
       return undefined;
     const flight = proposer.inflight.get(instanceId);
-    if (flight === undefined || proposer.changeAt !== 0 || gid !== configuration.gid) return undefined;
+    if (flight === undefined || proposer.changeAt !== 0 || historyId !== configuration.gid) return undefined;
     if (learner.checksum !== checksum) return undefined;
     for (const voter of voters) if (!mayVote(configuration, voter)) return undefined;
     if (proposer.queue.length > 0 || forwarding.isDue || this.#hasOtherWork()) return undefined;
-    this.#state.heardGid = gid;
+    this.#state.heardHistoryId = historyId;
     for (const { nodeId } of voters) {
       replication.acknowledged(nodeId, instanceId - 1);
       flight.acks.add(nodeId);
@@ -176,11 +176,12 @@ export class SteadyState implements ReplicaSteps {
   }
 
   /** Whether this replica follows the sender at this ballot, and has nothing else to do. */
-  #isSettledUnder(from: Speaker, ballot: Ballot, gid: number): boolean {
+  #isSettledUnder(from: Speaker, ballot: Ballot, historyId: number): boolean {
     const { acceptor, leader, proposer, configuration, disks, lease } = this.#state;
     if (leader.nodeId !== from.nodeId || leader.ballot !== ballot || acceptor.promised !== ballot)
       return false;
-    if (acceptor.promisedTo !== from.storageId || gid === 0 || gid !== configuration.gid) return false;
+    if (acceptor.promisedTo !== from.storageId || historyId === 0 || historyId !== configuration.gid)
+      return false;
     if ((disks.get(from.nodeId) ?? from.storageId) !== from.storageId) return false;
     if (proposer.role !== 'follower' || lease.passedOver !== 0 || this.#hasOtherWork()) return false;
     if (this.#parts.forwarding.isDue) return false;

@@ -43,7 +43,7 @@ export class View implements ReplicaView {
     return this.#state.proposer.highestSeen;
   }
 
-  get gid(): number {
+  get historyId(): number {
     return this.#state.configuration.gid;
   }
 

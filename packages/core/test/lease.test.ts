@@ -119,9 +119,9 @@ describe('a voter', () => {
   });
 
   test('stays bound if another disk of the leader releases the ballot', () => {
-    const { ballot, gid } = view(lab, 2);
+    const { ballot, historyId } = view(lab, 2);
     const other = { nodeId: 1, storageId: 'f'.repeat(32) };
-    lab.input(2, (replica) => replica.receive(other, { kind: 'Release', ballot }, gid));
+    lab.input(2, (replica) => replica.receive(other, { kind: 'Release', ballot }, historyId));
     expect([fortified(2), lab.node(2).replica.state.lease.released]).toEqual([ballot, 0]);
   });
 

@@ -462,10 +462,10 @@ describe('after a vote', () => {
     lab.propose(1, 'a');
     lab.run(isKind('Accept'));
     const vote = (from: number): boolean => {
-      const { message, gid } = lab.find('AcceptReply', from, 1);
+      const { message, historyId } = lab.find('AcceptReply', from, 1);
       const speaker = { nodeId: from, storageId: lab.node(from).storageId };
       let follows = false;
-      lab.input(1, (replica) => (follows = replica.receive(speaker, message, gid)));
+      lab.input(1, (replica) => (follows = replica.receive(speaker, message, historyId)));
       return follows;
     };
     return { lab, vote };

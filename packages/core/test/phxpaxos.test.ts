@@ -117,7 +117,7 @@ describe('phxpaxos S3: a message about a later instance proves nothing about an 
           chosenUpTo: 2,
           checksum,
         },
-        view(lab, 2).gid,
+        view(lab, 2).historyId,
       ),
     );
     expect(view(lab, 2).chosenUpTo).toBe(2);

@@ -670,7 +670,7 @@ describe("rule 7: a vote counts only if it comes from a voter's bound disk", () 
       lab.campaign(nodeId);
       pass(lab);
     }
-    expect([1, 2, 3].map((nodeId) => view(lab, nodeId).gid)).toEqual([1_000_001, 1_000_001, 1_000_001]);
+    expect([1, 2, 3].map((nodeId) => view(lab, nodeId).historyId)).toEqual([1_000_001, 1_000_001, 1_000_001]);
     expect([1, 2].map((nodeId) => eventKinds(lab, nodeId).includes('notVoting'))).toEqual([true, true]);
     expect([1, 2].map((nodeId) => view(lab, nodeId).votes)).toEqual([false, false]);
   });
@@ -678,8 +678,8 @@ describe("rule 7: a vote counts only if it comes from a voter's bound disk", () 
   test('a message of another incarnation of the group is refused', () => {
     const lab = new Lab();
     lab.elect(1);
-    const { gid } = view(lab, 2);
-    say(lab, 3, 2, { kind: 'Prepare', ballot: makeBallot(9, 3), from: 3 }, gid + 1);
+    const { historyId } = view(lab, 2);
+    say(lab, 3, 2, { kind: 'Prepare', ballot: makeBallot(9, 3), from: 3 }, historyId + 1);
     expect([kindsOnWire(lab), eventKinds(lab, 2).at(-1)]).toEqual([[], 'messageRejected']);
   });
 });

@@ -58,13 +58,13 @@ class ComparedReplica extends Replica {
     this.#options = options;
   }
 
-  override receive(from: Speaker, message: Message, gid: number): boolean {
+  override receive(from: Speaker, message: Message, historyId: number): boolean {
     if (this.#isFresh) {
-      this.#compareAccept(from, message, gid);
-      this.#compareCount(from, message, gid);
+      this.#compareAccept(from, message, historyId);
+      this.#compareCount(from, message, historyId);
     }
     this.#isFresh &&= message.kind === 'SendNewValue';
-    return super.receive(from, message, gid);
+    return super.receive(from, message, historyId);
   }
 
   override take(readClock?: () => number): Effects {
@@ -137,11 +137,11 @@ class ComparedReplica extends Replica {
     const effects = usual.take(readClock);
     equal(stateKey(replica.state), stateKey(usual.state));
     const { next, to } = proposed;
-    const { gid } = usual.view;
+    const { historyId } = usual.view;
     const { self } = this.#options;
     const after = effects.write?.seq ?? 0;
-    const own: Send = { to: self.nodeId, gid, message: acceptReplyOf(next, self.storageId), after };
-    const accepts = to.map((nodeId): Send => ({ to: nodeId, gid, message: acceptOf(next), after: 0 }));
+    const own: Send = { to: self.nodeId, historyId, message: acceptReplyOf(next, self.storageId), after };
+    const accepts = to.map((nodeId): Send => ({ to: nodeId, historyId, message: acceptOf(next), after: 0 }));
     const sends = [...proposed.effects.sends, ...accepts, own];
     deepEqual(
       { ...proposed.effects, sends: byReceiver(sends) },
@@ -149,16 +149,16 @@ class ComparedReplica extends Replica {
     );
   }
 
-  #compareAccept(from: Speaker, message: Message, gid: number): void {
+  #compareAccept(from: Speaker, message: Message, historyId: number): void {
     const next = nextIn(message);
     if (next === undefined) return;
     const [replica, usual] = [this.#copy(), this.#copy()];
-    const stepped = replica.steps.accept(from, gid, next);
-    usual.receive(from, message, gid);
+    const stepped = replica.steps.accept(from, historyId, next);
+    usual.receive(from, message, historyId);
     const effects = usual.take();
     if (stepped === undefined) {
       // The message is handled as usual then.
-      replica.receive(from, message, gid);
+      replica.receive(from, message, historyId);
       deepEqual(replica.take(), effects);
       equal(stateKey(replica.state), stateKey(usual.state));
       return;
@@ -167,29 +167,34 @@ class ComparedReplica extends Replica {
     equal(stateKey(replica.state), stateKey(usual.state));
     deepEqual(stepped, { ...effects, sends: [] });
     const vote = acceptReplyOf(next, from.storageId);
-    deepEqual(effects.sends, [{ to: from.nodeId, gid, message: vote, after: effects.write?.seq }]);
+    deepEqual(effects.sends, [{ to: from.nodeId, historyId, message: vote, after: effects.write?.seq }]);
   }
 
-  #compareCount(from: Speaker, message: Message, gid: number): void {
+  #compareCount(from: Speaker, message: Message, historyId: number): void {
     if (message.kind !== 'AcceptReply' || message.proposer !== this.#options.self.storageId) return;
     const { ballot, instanceIds, checksum, proposer } = message;
     const vote = { ballot, instanceId: instanceIds[0] ?? 1, checksum };
     if (stateKey(message as never) !== stateKey(acceptReplyOf(vote, proposer) as never)) return;
-    if (this.#compareVotes([from], gid, vote, message) !== core.NO_EFFECTS) return;
+    if (this.#compareVotes([from], historyId, vote, message) !== core.NO_EFFECTS) return;
     for (const { nodeId, storageId = '' } of this.view.configuration.members)
-      if (nodeId !== from.nodeId) this.#compareVotes([from, { nodeId, storageId }], gid, vote, message);
+      if (nodeId !== from.nodeId) this.#compareVotes([from, { nodeId, storageId }], historyId, vote, message);
   }
 
-  #compareVotes(voters: readonly Speaker[], gid: number, vote: Vote, message: Message): Effects | undefined {
+  #compareVotes(
+    voters: readonly Speaker[],
+    historyId: number,
+    vote: Vote,
+    message: Message,
+  ): Effects | undefined {
     const [replica, usual] = [this.#copy(), this.#copy()];
-    const stepped = replica.steps.count(voters, gid, vote);
+    const stepped = replica.steps.count(voters, historyId, vote);
     if (stepped === undefined) {
       equal(stateKey(replica.state), stateKey(this.state));
       return undefined;
     }
     taken.count++;
     const nothing = { ...stepped, write: undefined, sends: [], chosen: [], chosenAfter: 0 };
-    const haveEffects = voters.map((voter) => usual.receive(voter, message, gid)).includes(true);
+    const haveEffects = voters.map((voter) => usual.receive(voter, message, historyId)).includes(true);
     deepEqual(stepped, haveEffects ? usual.take() : nothing);
     equal(stateKey(replica.state), stateKey(usual.state));
     return stepped;
@@ -280,15 +285,15 @@ describe('a step is left to the other inputs', () => {
   /** A follower that is about to accept the next instance. It does not know yet that the one before it is chosen. */
   const nextAt = (
     lab: Lab,
-  ): { readonly next: NextInstance; readonly from: Speaker; readonly gid: number } => {
+  ): { readonly next: NextInstance; readonly from: Speaker; readonly historyId: number } => {
     lab.elect(1);
     for (const text of ['first', 'second']) {
       lab.propose(1, text);
       lab.run();
     }
     lab.propose(1, 'third');
-    const { from, gid, message } = lab.find('Accept', 1, 2);
-    return { next: must(nextIn(message)), from, gid };
+    const { from, historyId, message } = lab.find('Accept', 1, 2);
+    return { next: must(nextIn(message)), from, historyId };
   };
   const change = encodeBatch({
     timeMs: 0,
@@ -315,7 +320,7 @@ describe('a step is left to the other inputs', () => {
     ['the instance before it is a change of configuration', {}, {}, { value: change }],
   ])('if %s', (_name, otherNext, otherAcceptor, otherHeld) => {
     const lab = new Lab({ tuning: { announceDelayMs: 30 } });
-    const { next, from, gid } = nextAt(lab);
+    const { next, from, historyId } = nextAt(lab);
     const accept = (isOther: boolean): Effects | undefined => {
       const state = cloneState(lab.node(2).replica.state);
       const { acceptor } = state;
@@ -326,28 +331,28 @@ describe('a step is left to the other inputs', () => {
       const value = isOther ? (otherHeld.value ?? held.value) : held.value;
       const checksum = crc32(value, state.learner.checksum);
       const proposed = isOther ? { ...next, checksum, ...otherNext } : next;
-      return lab.replicaFrom(2, state).steps.accept(from, gid, proposed);
+      return lab.replicaFrom(2, state).steps.accept(from, historyId, proposed);
     };
     expect([accept(false) === undefined, accept(true)]).toEqual([false, undefined]);
   });
 
   test('if an instance is missing, and nothing is held', () => {
     const lab = new Lab();
-    const { next, from, gid } = nextAt(lab);
+    const { next, from, historyId } = nextAt(lab);
     const accept = (instanceId: number): Effects | undefined =>
       lab
         .replicaFrom(2, cloneState(lab.node(2).replica.state))
-        .steps.accept(from, gid, { ...next, instanceId });
+        .steps.accept(from, historyId, { ...next, instanceId });
     expect([accept(next.instanceId) === undefined, accept(next.instanceId + 1)]).toEqual([false, undefined]);
   });
 
   test('if the vote comes from a disk that is not bound', () => {
     const lab = new Lab({ tuning: { announceDelayMs: 30 } });
-    const { next, gid } = nextAt(lab);
+    const { next, historyId } = nextAt(lab);
     const count = (storageId: string): Effects | undefined =>
       lab
         .replicaFrom(1, cloneState(lab.node(1).replica.state))
-        .steps.count([{ nodeId: 2, storageId }], gid, next);
+        .steps.count([{ nodeId: 2, storageId }], historyId, next);
     expect([count(lab.node(2).storageId) === undefined, count(disk(9))]).toEqual([false, undefined]);
   });
 

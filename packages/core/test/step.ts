@@ -48,7 +48,7 @@ export const options = (more: Partial<ReplicaOptions> = {}): ReplicaOptions => (
   groupIdx: 0,
   self: { ...speaker(1), boot: 1 },
   initialMembers: [1, 2, 3].map((nodeId) => member(nodeId, 'voter', '')),
-  gidProposal: 77,
+  historyIdProposal: 77,
   tuning,
   drainBeforePropose: false,
   ports: {
@@ -85,6 +85,6 @@ export const present = (effects: Effects): Partial<Effects> =>
 
 export const bytes = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
 
-/** The messages to be sent, without their gid. */
+/** The messages to be sent, without their history id. */
 export const sends = (effects: Partial<Effects>): unknown[] =>
   (effects.sends ?? []).map(({ to, after, message }) => ({ to, after, ...message }));

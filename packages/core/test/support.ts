@@ -32,9 +32,9 @@ export const messageOf = <K extends MessageKind>(lab: Lab, kind: K, from: number
   lab.find(kind, from, to).message as unknown as MessageOf<K>;
 
 /** Lets a node receive a message that the test has made, as if `from` had sent it. */
-export const say = (lab: Lab, from: number, to: number, message: Message, gid?: number): void => {
+export const say = (lab: Lab, from: number, to: number, message: Message, historyId?: number): void => {
   const speaker = { nodeId: from, storageId: lab.node(from).storageId };
-  const wanted = gid ?? lab.node(to).replica.view.gid;
+  const wanted = historyId ?? lab.node(to).replica.view.historyId;
   lab.input(to, (replica) => replica.receive(speaker, message, wanted));
 };
 

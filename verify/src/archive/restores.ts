@@ -72,7 +72,7 @@ export const checkRestore = async ({
       for await (const bytes of store.read(path)) yield cut(bytes, CHANCES.cutPiece);
     },
   };
-  const archive = new MisleadingArchive(inPart, logs[0]!.gid);
+  const archive = new MisleadingArchive(inPart, logs[0]!.historyId);
   const pieces = await Pieces.of(archive);
   const candidates = backup.checkpoints.flatMap(({ groupIdx, instanceId }) =>
     operations.history(groupIdx).filter((each) => each.instanceId > instanceId),

@@ -233,7 +233,7 @@ class ArchiveChecker {
     if (this.#hadFewVoters) this.#backedMs = this.#samples.at(-1)?.wallMs ?? 0;
     const backups = [...this.#destination.backups.values()];
     const store = memoryStore(new Map(this.#destination.files));
-    const archive = new LogArchive(store, watcher.logs[0]!.gid);
+    const archive = new LogArchive(store, watcher.logs[0]!.historyId);
     const reached: Reached[] = [];
     for (const backup of backups) reached.push(await this.#readAll(archive, backup));
     this.#restorable = watcher.logs.map((_, idx) =>

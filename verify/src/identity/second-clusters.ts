@@ -16,8 +16,8 @@ const stagingBeside = (estate: Estate, shared: Computer): { own: Computer[]; twi
 };
 
 /**
- * Gives staging what an import of a backup would: production's data under new gids, on new disks. Meanwhile the twin
- * stands in for the shared address, in another segment, where it also takes the port for clients from `shared`.
+ * Gives staging what an import of a backup would: production's data under new history ids, on new disks. Meanwhile the
+ * twin stands in for the shared address, in another segment, where it also takes the port for clients from `shared`.
  */
 const restore = async (estate: Estate, shared: Computer, all: readonly Computer[]): Promise<void> => {
   const backup = (await estate.items()).slice(0, 5);

@@ -5,7 +5,7 @@ import { repairOf } from 'gaios/node/internal';
 import { MAIN, type Computer } from './computer.ts';
 import { membersAt, type Estate } from './estate.ts';
 
-const gidOf = ({ node }: Computer): number => node?.status().groups[0]?.gid ?? 0;
+const historyIdOf = ({ node }: Computer): number => node?.status().groups[0]?.gid ?? 0;
 
 /** A cluster of one node gets a second node, if it lets that happen. The first keeps its options, and loses its disk. */
 export const grownSingleNode = async (estate: Estate): Promise<void> => {
@@ -21,7 +21,7 @@ export const grownSingleNode = async (estate: Estate): Promise<void> => {
   first.mount();
   first.start();
   await estate.pass(2_000, 4_000);
-  if (gidOf(second) !== 0 && ![0, gidOf(second)].includes(gidOf(first)))
+  if (historyIdOf(second) !== 0 && ![0, historyIdOf(second)].includes(historyIdOf(first)))
     violated(
       'two clusters',
       `${first.name} has bootstrapped a cluster beside the one that it has grown into`,
@@ -36,7 +36,8 @@ export const lostLogs = async (estate: Estate): Promise<void> => {
   for (const computer of all) computer.start();
   await estate.pass(4_000, 8_000);
   for (const [at, computer] of all.entries()) {
-    if (gidOf(computer) !== 0) violated('two clusters', `${computer.name} has bootstrapped a group again`);
+    if (historyIdOf(computer) !== 0)
+      violated('two clusters', `${computer.name} has bootstrapped a group again`);
     computer.mount(disks[at]);
   }
 };
@@ -84,6 +85,6 @@ export const pendingRepair = async (estate: Estate): Promise<void> => {
   await estate.served();
   survivor.start();
   await estate.until('the survivor serves', () => survivor.serves);
-  if (gidOf(survivor) !== gidOf(lost[0]))
+  if (historyIdOf(survivor) !== historyIdOf(lost[0]))
     violated('two clusters', `${survivor.name} has applied a repair beside the voters that it shuts out`);
 };

@@ -37,7 +37,7 @@ import { checkNothingFollows, LabViolation, LabWatch, textOf, type LabDisk } fro
 export { labTuning, type Executed, type LabNode, type LabOptions, type Letter } from './types.ts';
 
 /** Any group id will do. */
-const BOOTSTRAP_GID = 7;
+const BOOTSTRAP_HISTORY_ID = 7;
 
 const bytesOf = (value: string): Uint8Array => new TextEncoder().encode(value);
 /** The storage id of a node's disk. `incarnation` counts the disks that the node has had. */
@@ -168,7 +168,7 @@ export class Lab {
       const { deadlineMs } = replica;
       this.#follows(
         this.node(letter.to),
-        replica.receive(letter.from, letter.message, letter.gid),
+        replica.receive(letter.from, letter.message, letter.historyId),
         deadlineMs,
       );
     });
@@ -322,7 +322,7 @@ export class Lab {
     const proposer = Math.min(...this.founders);
     const ballot = makeBallot(1, proposer);
     const storageId = storageIdOf(proposer, 1);
-    const gid = BOOTSTRAP_GID;
+    const gid = BOOTSTRAP_HISTORY_ID;
     const members = this.#members.map((each) => ({ ...each, storageId: storageIdOf(each.nodeId, 1) }));
     const payload = encodeChange({ gid, fromVersion: 0, members });
     const proposal = { nodeId: proposer, storageId, boot: 1, seq: 0, floor: 0, smId: SYSTEM_SM_ID, payload };
@@ -370,7 +370,7 @@ export class Lab {
       groupIdx: 0,
       self: { nodeId: node.nodeId, storageId: node.storageId, boot: node.boot },
       initialMembers: this.#members,
-      gidProposal: 1_000_000 + node.nodeId,
+      historyIdProposal: 1_000_000 + node.nodeId,
       tuning: this.#tuning,
       drainBeforePropose: false,
       ...(this.#lease === undefined ? {} : { lease: this.#lease(node.nodeId) }),
@@ -432,11 +432,11 @@ export class Lab {
     this.watch.sent(node, send.message);
     this.#observer?.sent(node.nodeId, send);
     if (send.to !== node.nodeId) {
-      this.wire.push({ from, to: send.to, gid: send.gid, message: send.message });
+      this.wire.push({ from, to: send.to, historyId: send.historyId, message: send.message });
       return false;
     }
     const { deadlineMs } = node.replica;
-    this.#follows(node, node.replica.receive(from, send.message, send.gid), deadlineMs);
+    this.#follows(node, node.replica.receive(from, send.message, send.historyId), deadlineMs);
     return true;
   }
 

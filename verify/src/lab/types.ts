@@ -39,7 +39,7 @@ export const labTuning: ReplicaTuning = {
 export interface Letter {
   readonly from: Speaker;
   readonly to: number;
-  readonly gid: number;
+  readonly historyId: number;
   readonly message: Message;
 }
 

@@ -78,7 +78,7 @@ export class LeaseNode {
   }
 }
 
-type Content = { readonly pair: PairMessage } | { readonly message: Message; readonly gid: number };
+type Content = { readonly pair: PairMessage } | { readonly message: Message; readonly historyId: number };
 
 const ROUNDS_MAX = 200;
 
@@ -302,7 +302,7 @@ export class LeaseWorld {
       groupIdx: 0,
       self,
       initialMembers: this.#members,
-      gidProposal: 77,
+      historyIdProposal: 77,
       tuning: labTuning,
       drainBeforePropose: false,
       lease: { support, reads: true, capMs: Infinity },
@@ -461,12 +461,12 @@ export class LeaseWorld {
     return acted;
   }
 
-  #route(node: LeaseNode, incarnation: Incarnation, { to, gid, message }: Send): boolean {
+  #route(node: LeaseNode, incarnation: Incarnation, { to, historyId, message }: Send): boolean {
     if (to !== node.nodeId) {
-      this.#post(node, to, { message, gid });
+      this.#post(node, to, { message, historyId });
       return false;
     }
-    incarnation.replica.receive(incarnation.identity, message, gid);
+    incarnation.replica.receive(incarnation.identity, message, historyId);
     return true;
   }
 
@@ -481,7 +481,7 @@ export class LeaseWorld {
   #arrive(from: Identity, node: LeaseNode, letter: Content): void {
     this.input(node, (replica, support, readingMs) => {
       if ('pair' in letter) support.receive(from, letter.pair, readingMs);
-      else replica.receive(from, this.#emboldened(letter.message), letter.gid);
+      else replica.receive(from, this.#emboldened(letter.message), letter.historyId);
     });
   }
 

@@ -41,9 +41,9 @@ export const shippedTo = (
 ): Letter => {
   const message: Shipped = { kind: 'Checkpoint', instanceId: checkpoint.base.instanceId, checkpoint };
   const from = { nodeId, storageId: storageIdOf(nodeId, incarnation) };
-  const gid = state?.configuration.gid ?? 0;
+  const historyId = state?.configuration.gid ?? 0;
   // No replica receives this message. It is a letter only because it travels like one.
-  return { from, to, gid, message: message as unknown as Message };
+  return { from, to, historyId, message: message as unknown as Message };
 };
 
 export const shippedIn = ({ message }: Letter): ModelCheckpoint | undefined =>

@@ -39,7 +39,15 @@ import type { Concluded, ModelCheckpoint, ModelNode, NodeOutcome, ReadDeed } fro
 import { copyNode, normalise } from './normal.ts';
 import { readDeed } from './reads.ts';
 import { checkBinding, checkPromises } from './returns.ts';
-import { bootstrapOf, GID, PAST_ALL_MS, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
+import {
+  bootstrapOf,
+  HISTORY_ID,
+  PAST_ALL_MS,
+  optionsOf,
+  requestOf,
+  type Core,
+  type ModelSetup,
+} from './setup.ts';
 
 export type NodeStep =
   | { readonly kind: 'deliver'; readonly letter: Letter }
@@ -115,7 +123,7 @@ class Turn {
 
   #deliver(replica: Replica, letter: Letter): void {
     const checkpoint = shippedIn(letter);
-    if (checkpoint === undefined) replica.receive(letter.from, letter.message, letter.gid);
+    if (checkpoint === undefined) replica.receive(letter.from, letter.message, letter.historyId);
     else this.#install(replica, checkpoint);
   }
 
@@ -208,7 +216,7 @@ class Turn {
     const tail = sorted.filter((record) => record.instanceId > chosenUpTo);
     const { returning } = this.#setup;
     const isPlaced = meta === undefined && returning?.nodeId === node.nodeId;
-    const joins = isPlaced ? { joinsAt: { gid: GID, version: returning.joinsAt }, hadLog: true } : {};
+    const joins = isPlaced ? { joinsAt: { gid: HISTORY_ID, version: returning.joinsAt }, hadLog: true } : {};
     this.#replica = new this.#core.Replica(options, { stored, tail, ...joins });
     node.state = this.#replica.state;
     if (node.executedUpTo > 0) this.#replica.executed(node.executedUpTo, { done: [], early: [] });
@@ -277,10 +285,10 @@ class Turn {
     const from = { nodeId, storageId: storageIdOf(nodeId, incarnation) };
     this.#watch.sent({ ...from, disk }, send.message);
     if (send.to === nodeId) {
-      replica.receive(from, send.message, send.gid);
+      replica.receive(from, send.message, send.historyId);
       return true;
     }
-    this.sends.push({ from, to: send.to, gid: send.gid, message: send.message });
+    this.sends.push({ from, to: send.to, historyId: send.historyId, message: send.message });
     return false;
   }
 

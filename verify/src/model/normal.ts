@@ -11,7 +11,7 @@
  * | numbers of writes | counted from the last durable one | they are only compared, and all durable ones are equal |
  * | `highestSeen` at or below the own promise | 0 | it is used only together with the promise, which never goes down |
  * | `heard` at or below the own `chosenUpTo` | absent | only entries above it have an effect |
- * | `heardGid`, once a configuration is known | 0 | only an empty node uses it |
+ * | `heardHistoryId`, once a configuration is known | 0 | only an empty node uses it |
  * | the end of the time that a candidate has to fetch open instances | `LATER_MS`, or 0 if past | only this matters |
  * | the patience of a learner | 1 | waits end by a timeout |
  * | the time when trailing voters are next sent to | `LATER_MS`, or 0 if past | only this matters |
@@ -69,7 +69,7 @@ export const normalise = (node: ModelNode, hasTimeouts: boolean): void => {
   learner.patience = 1;
   state.nowMs = 0;
   state.wallMs = 0;
-  if (state.configuration.version > 0) state.heardGid = 0;
+  if (state.configuration.version > 0) state.heardHistoryId = 0;
   for (const [peer, upTo] of learner.heard) if (upTo <= learner.chosenUpTo) learner.heard.delete(peer);
   const { keptFrom, asked, chosenUpTo, minChosen } = learner;
   for (const [peer, from] of keptFrom) if (from <= chosenUpTo + 1) keptFrom.delete(peer);

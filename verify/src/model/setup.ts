@@ -113,7 +113,7 @@ export interface ModelSetup {
   readonly record?: { readonly unaware: readonly number[] } | undefined;
 }
 
-export const GID = 7;
+export const HISTORY_ID = 7;
 /**
  * The clock stands still until a timeout moves it past all deadlines. These are one unit ahead, or ten for voters that
  * trail.
@@ -174,7 +174,7 @@ export const optionsOf = (
     setup.record?.unaware.includes(nodeId) === false
       ? setup.voters.map((voter) => ({ nodeId: voter, storageId: storageIdOf(voter) }))
       : undefined,
-  gidProposal: GID,
+  historyIdProposal: HISTORY_ID,
   tuning: tuningOf(setup),
   drainBeforePropose: false,
   ports: { frame: encodeBatch, unframe: decodeBatch, changesConfiguration, chain },
@@ -194,10 +194,10 @@ export const bootstrapOf = (core: Core, setup: ModelSetup): Bootstrap => {
     storageId: storageIdOf(member.nodeId),
   }));
   const storageId = storageIdOf(proposer);
-  const payload = core.encodeChange({ gid: GID, fromVersion: 0, members });
+  const payload = core.encodeChange({ gid: HISTORY_ID, fromVersion: 0, members });
   const proposal = { nodeId: proposer, storageId, boot: 1, seq: 0, floor: 0, smId: SYSTEM_SM_ID, payload };
   const value = encodeBatch({ timeMs: 0, proposals: [proposal] });
-  const configuration: Configuration = { gid: GID, version: 1, members };
+  const configuration: Configuration = { gid: HISTORY_ID, version: 1, members };
   return {
     record: { instanceId: 1, ballot, chosen: true, value },
     meta: {
@@ -219,7 +219,7 @@ export const requestOf = (core: Core, nodeId: number, boot: number, wish: Wish):
   }
   const member = memberAs('voter', (voter) => storageIdOf(voter));
   const members = [...wish.voters.map(member), ...(wish.learners ?? []).map(memberAs('learner', () => ''))];
-  const change = { gid: GID, fromVersion: wish.fromVersion, members };
+  const change = { gid: HISTORY_ID, fromVersion: wish.fromVersion, members };
   const outgoing = wish.outgoing?.map(member);
   const payload = core.encodeChange(outgoing === undefined ? change : { ...change, outgoing });
   return { smId: SYSTEM_SM_ID, payload };

@@ -211,7 +211,7 @@ export class Space {
     return this.internLetter({
       from: { nodeId, storageId: storageIdOf(nodeId, incarnation) },
       to: this.nodeIds[at] as number,
-      gid: state.configuration.gid,
+      historyId: state.configuration.gid,
       message: { kind: 'PrepareDryRun', ballot, from },
     });
   }

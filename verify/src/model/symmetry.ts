@@ -133,9 +133,9 @@ const isLower = (a: Uint32Array, b: Uint32Array, length: number): boolean => {
   return false;
 };
 
-const renameLetter = ({ from, to, gid, message }: Letter, rename: Renaming): Letter => {
+const renameLetter = ({ from, to, historyId, message }: Letter, rename: Renaming): Letter => {
   const nodeId = rename(from.nodeId);
-  return { from: { nodeId, storageId: storageIdOf(nodeId) }, to: rename(to), gid, message };
+  return { from: { nodeId, storageId: storageIdOf(nodeId) }, to: rename(to), historyId, message };
 };
 
 const renameSet = (set: Set<number>, rename: Renaming): void => {

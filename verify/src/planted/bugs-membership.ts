@@ -194,8 +194,8 @@ export const membershipBugs = {
     change: [
       {
         file: engine('membership/membership'),
-        find: 'return gid === 0 && promised === 0;',
-        replace: 'return gid === 0 && promised < 0;',
+        find: 'return historyId === 0 && promised === 0;',
+        replace: 'return historyId === 0 && promised < 0;',
       },
     ],
     detectors: [scheduled([addition], { spares: 1, groups: 2 })],

@@ -368,13 +368,13 @@ export const readBugs = {
     change: [
       {
         file: engine('api/consistency'),
-        find: 'if (group.gid === 0 || gid === group.gid) return;',
-        replace: 'if (group.gid >= 0 || gid === group.gid) return;',
+        find: 'if (group.historyId === 0 || gid === group.historyId) return;',
+        replace: 'if (group.historyId >= 0 || gid === group.historyId) return;',
       },
       {
         file: engine('requests/reads'),
-        find: 'if (read.gid !== 0 && read.gid !== group.view.gid)',
-        replace: 'if (read.gid < 0)',
+        find: 'if (read.historyId !== 0 && read.historyId !== group.view.historyId)',
+        replace: 'if (read.historyId < 0)',
       },
     ],
     detectors: [simulator],
@@ -408,8 +408,8 @@ export const readBugs = {
     change: [
       {
         file: core('replica'),
-        find: 'const isForeign = gid !== 0 && mine !== 0 && gid !== mine;',
-        replace: 'const isForeign = gid < 0 && gid !== mine;',
+        find: 'const isForeign = historyId !== 0 && mine !== 0 && historyId !== mine;',
+        replace: 'const isForeign = historyId < 0 && historyId !== mine;',
       },
     ],
     detectors: [

@@ -40,7 +40,7 @@ export class History {
   readonly removed = new Set<Volume>();
   /** The disks that a repair has put out of the cluster, so that the other groups need not wait for them. */
   readonly #shutOut = new Set<string>();
-  /** The gids of the generations that have given way to another. */
+  /** The history ids of the generations that have given way to another. */
   readonly #overruled = new Set<number>();
   readonly #site: Site;
   readonly #bucket: Bucket;
@@ -186,7 +186,7 @@ export class History {
 
   /** Whether a repair has shut the node out, or the node has not applied it. The cluster then does not hear from it. */
   #isLeftBehind(member: Member): boolean {
-    const own = this.volumeOf(member)?.gidOf(0, member.storageId);
+    const own = this.volumeOf(member)?.historyIdOf(0, member.storageId);
     const { formerEras = [] } = this.groups.get(0) ?? {};
     return this.#shutOut.has(member.storageId) || formerEras.some(({ gid }) => gid === own);
   }

@@ -53,7 +53,7 @@ export class Volume extends MemoryFolder {
   }
 
   /** The generation of the group that its disk has, or had when that disk was set aside. */
-  gidOf(groupIdx: number, storageId: string = this.disk.storageId): number | undefined {
+  historyIdOf(groupIdx: number, storageId: string = this.disk.storageId): number | undefined {
     const disk = [this.disk, ...this.contents.keys()].find((each) => each.storageId === storageId);
     const bytes = disk?.groups().find((each) => each.groupIdx === groupIdx)?.meta.configuration;
     return (bytes && decodeConcluded(bytes)?.configuration.gid) || undefined;

@@ -129,7 +129,7 @@ export class ProtocolChecks implements Observer {
     if (configuration.length > 0)
       this.#joins.told(node.incarnation, groupIdx, decodeMembership(configuration));
     // The log of another incarnation of the group is of no use to a receiver.
-    if (gid === this.#logs[groupIdx]?.gid) this.#shipping.told(node, from, { groupIdx, chosenUpTo });
+    if (gid === this.#logs[groupIdx]?.historyId) this.#shipping.told(node, from, { groupIdx, chosenUpTo });
   }
 
   dropped({ nodeId, incarnation, disk }: WatchedNode, groupIdx: number): void {

@@ -1,5 +1,5 @@
 /**
- * The texts for ballots, values and messages in a transcript. They omit what is irrelevant to decisions (gids,
+ * The texts for ballots, values and messages in a transcript. They omit what is irrelevant to decisions (history ids,
  * checksums).
  */
 

@@ -64,7 +64,7 @@ export class LedGroups {
         isSmall: this.#bytesOf(group) <= node.options.tuning.smallGroupBytes,
         hasOldAddress: members.some(hasMoved),
         problem: this.#attempts.get(group.groupIdx)?.problem ?? '',
-        gid: group.gid,
+        gid: group.historyId,
         isStalled: group.awaitsCure,
         mayReadmit: directory.group0.isLearning,
         machines: machinesWithData(group),

@@ -193,7 +193,7 @@ export class LogArchiver {
   readPositions(): Promise<readonly Position[]> {
     const read = async (): Promise<readonly Position[]> => {
       // A node that has started without a quorum has not opened the archive.
-      const archive = new LogArchive(this.#parts.store, this.#runtime.calls.group(0).gid);
+      const archive = new LogArchive(this.#parts.store, this.#runtime.calls.group(0).historyId);
       const newest = await archive.newest();
       return newest === undefined ? [] : (await archive.readHeader(newest)).positions;
     };

@@ -38,8 +38,8 @@ export interface ScheduleParts {
   readonly keyChange?: KeyChange | undefined;
   /** Aborted when the node closes. */
   readonly signal: AbortSignal;
-  /** The gid and the members of group 0. Undefined while this node is no working member, or is still starting. */
-  readonly cluster: () => { readonly gid: number; readonly nodeIds: readonly number[] } | undefined;
+  /** The history id and the members of group 0. Undefined while this node is no working member, or is still starting. */
+  readonly cluster: () => { readonly historyId: number; readonly nodeIds: readonly number[] } | undefined;
   /** Whether `isBackingUp` holds on a peer that answers. Never rejects. */
   readonly isPeerBackingUp: () => Promise<boolean>;
   readonly backUp: (to: string, partial: boolean) => Promise<BackupResult>;
@@ -148,7 +148,7 @@ export class Schedule {
     const expiresMs = (this.#intervalOf(clock.wallMs()) + this.#keep) * this.#everyMs;
     const all = await series.list();
     const [first] = all;
-    const own = cluster()?.gid ?? all.at(-1)?.gid;
+    const own = cluster()?.historyId ?? all.at(-1)?.gid;
     const expires = all.every(({ gid }) => gid === own);
     return first && { to: series.locationOf(first), atMs: first.atMs, ...(expires && { expiresMs }) };
   }
@@ -183,7 +183,7 @@ export class Schedule {
     const lookMs = Math.min(LOOK_MAX_MS, this.#everyMs / LOOKS_PER_INTERVAL);
     const known = cluster();
     if (known === undefined) return Math.min(JOINING_MS, lookMs);
-    const { gid, nodeIds } = known;
+    const { historyId: gid, nodeIds } = known;
     const rank = nodeIds.filter((each) => each < nodeId).length;
     const turnMs = rank * Math.min(TURN_MAX_MS, this.#everyMs / 2 / nodeIds.length);
     // After a start of all nodes, a backup is overdue for all of them at once.

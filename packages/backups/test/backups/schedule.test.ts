@@ -37,7 +37,7 @@ const start = (nodeId: number, options = {}, entries = shared, archiver?) => {
     mark: { check: () => Promise.resolve(), isRefusing: false },
     signal: closing.signal,
     telemetry: { emit: (name) => void events.push(name) },
-    cluster: () => ({ gid: GID, nodeIds: [1, 2, 3] }),
+    cluster: () => ({ historyId: GID, nodeIds: [1, 2, 3] }),
     series: {
       list: () =>
         world.isUnreachable

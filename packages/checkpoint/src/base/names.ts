@@ -86,7 +86,7 @@ export const DIFFERS = 'differs-';
 export const DAMAGED = 'damaged-';
 /**
  * The prefix of a folder that holds the checkpoints of another cluster, or of another incarnation of a group. The name
- * continues with the gid of the first group in the folder.
+ * continues with the history id of the first group in the folder.
  */
 export const FOREIGN = 'set-aside-gid-';
 /**

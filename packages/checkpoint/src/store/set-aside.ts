@@ -26,10 +26,10 @@ export class SetAsideCheckpoints {
   readonly #parts: SetAsideParts;
   readonly #internals: ReturnType<typeof internalsOf>;
   /**
-   * The gid in the name of the folder into which all checkpoints of a lost log are moved. Each group has its own gid,
-   * but the first group's gid is used for all of them, because an import reads a single folder.
+   * The history id in the name of the folder into which all checkpoints of a lost log are moved. Each group has its own
+   * history id, but the first group's history id is used for all of them, because an import reads a single folder.
    */
-  readonly #lostGid: number;
+  readonly #lostHistoryId: number;
 
   /**
    * Puts a hold on the checkpoints of the groups that have no log, until it is known to which cluster they belong. If
@@ -48,11 +48,12 @@ export class SetAsideCheckpoints {
       .flatMap((groupIdx) => store.list(groupIdx).toReversed())
       .filter(({ groupIdx, manifest }) => !hasLog(groupIdx) || (wasInterrupted && isForeign(manifest)));
     for (const checkpoint of lost) pinFor(store, checkpoint, { holder: 'lost log' });
-    this.#lostGid = lost[0]?.manifest.gid ?? 0;
+    this.#lostHistoryId = lost[0]?.manifest.gid ?? 0;
     // Set aside the damaged checkpoints of groups without a log. Their cluster cannot be determined, so a checkpoint of
     // the new log may not replace their data.
     for (const groupIdx of groupIdxs)
-      for (const folder of store.damaged(groupIdx)) void this.#move({ groupIdx, folder }, this.#lostGid);
+      for (const folder of store.damaged(groupIdx))
+        void this.#move({ groupIdx, folder }, this.#lostHistoryId);
   }
 
   get folders(): string[] {
@@ -76,7 +77,7 @@ export class SetAsideCheckpoints {
     // which folder it goes to.
     const moved = [...others.filter((each) => this.#isUnclaimed(each)), ...foreign].map((each) => {
       onSetAside(each, FOREIGN);
-      return this.#move(each, this.#isUnclaimed(each) ? this.#lostGid : each.manifest.gid);
+      return this.#move(each, this.#isUnclaimed(each) ? this.#lostHistoryId : each.manifest.gid);
     });
     this.#internals.holds(groupIdx).end(({ holder }) => holder === 'lost log');
     await Promise.all(moved);
@@ -88,7 +89,7 @@ export class SetAsideCheckpoints {
    */
   keepUnclaimed(groupIdx: number): void {
     for (const each of this.#parts.store.list(groupIdx))
-      if (this.#isUnclaimed(each)) void this.#move(each, this.#lostGid);
+      if (this.#isUnclaimed(each)) void this.#move(each, this.#lostHistoryId);
   }
 
   hasOutvoted(groupIdx: number): boolean {
@@ -110,8 +111,8 @@ export class SetAsideCheckpoints {
   }
 
   /** Sets aside all checkpoints of a group. */
-  async keepAll(groupIdx: number, gid: number): Promise<void> {
-    await Promise.all(this.#parts.store.list(groupIdx).map((each) => this.#move(each, gid)));
+  async keepAll(groupIdx: number, historyId: number): Promise<void> {
+    await Promise.all(this.#parts.store.list(groupIdx).map((each) => this.#move(each, historyId)));
   }
 
   #isUnclaimed({ groupIdx, id }: StoredCheckpoint): boolean {

@@ -22,8 +22,8 @@ import { Alarm } from '../base/time.ts';
 export interface FetcherPorts extends ReceiverPorts {
   readonly groupIdx: number;
   readonly random: Random;
-  /** The group's gid, or 0 while an empty node does not know it yet. */
-  gid(): number;
+  /** The group's history id, or 0 while an empty node does not know it yet. */
+  historyId(): number;
   /**
    * Returns all other nodes that may have a checkpoint, connected or not. The fetcher waits up to `offersMs` for their
    * offers.
@@ -106,9 +106,9 @@ export class Fetcher {
   }
 
   offered(from: number, message: CheckpointMessageOf<'CheckpointOffer'>): void {
-    const gid = this.#ports.gid();
+    const historyId = this.#ports.historyId();
     this.#unanswered.delete(from);
-    if (message.round !== this.#round || (gid !== 0 && message.gid !== gid)) return;
+    if (message.round !== this.#round || (historyId !== 0 && message.gid !== historyId)) return;
     const { id, instanceId, minChosen, bytes, load, isLeader } = message;
     this.#offers.set(from, { from, id, instanceId, minChosen, bytes, load, isLeader });
     if (this.#isChoosing) this.#decide();
@@ -234,10 +234,16 @@ export class Fetcher {
 
   #askPeer(peer: number): void {
     const { groupIdx } = this.#ports;
-    const gid = this.#ports.gid();
+    const historyId = this.#ports.historyId();
     const chosenUpTo = this.#ports.chosenUpTo();
     if (!this.#unanswered.has(peer)) this.#unanswered.set(peer, this.#ports.time.nowMs());
-    this.#ports.send(peer, { kind: 'AskForCheckpoint', groupIdx, gid, round: this.#round, chosenUpTo });
+    this.#ports.send(peer, {
+      kind: 'AskForCheckpoint',
+      groupIdx,
+      gid: historyId,
+      round: this.#round,
+      chosenUpTo,
+    });
   }
 
   /** Starts to receive an offered checkpoint. `takes` counts the attempts with this offer, including this one. */
@@ -252,7 +258,7 @@ export class Fetcher {
       return void this.#takeOwn(offer, transfer, store.pin(groupIdx, id));
     const newest = this.#useBase ? store.newest(groupIdx) : undefined;
     const base = newest && pinFor(store, newest, { holder: 'transfer', nodeId: from });
-    const task = { groupIdx, gid: this.#ports.gid(), from, transfer, id, folder, base };
+    const task = { groupIdx, historyId: this.#ports.historyId(), from, transfer, id, folder, base };
     // The partial folder of another checkpoint is useless now. It is removed when the new transfer begins.
     if (folder === undefined) void this.#folder?.close();
     this.#folder = undefined;
@@ -400,7 +406,14 @@ export class Fetcher {
     if (this.#source === undefined) return;
     const { groupIdx } = this.#ports;
     const { from, transfer } = this.#source;
-    const gid = this.#ports.gid();
-    this.#ports.send(from, { kind: 'InstalledCheckpoint', groupIdx, gid, transfer, chosenUpTo, caughtUp });
+    const historyId = this.#ports.historyId();
+    this.#ports.send(from, {
+      kind: 'InstalledCheckpoint',
+      groupIdx,
+      gid: historyId,
+      transfer,
+      chosenUpTo,
+      caughtUp,
+    });
   }
 }

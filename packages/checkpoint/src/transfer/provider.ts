@@ -26,7 +26,7 @@ export interface SharedLoad {
 export interface ProviderPorts extends SenderPorts {
   readonly groupIdx: number;
   readonly load: SharedLoad;
-  gid(): number;
+  historyId(): number;
   minChosen(): number;
   isLeader(): boolean;
   /**
@@ -74,7 +74,7 @@ export class Provider {
   ask(from: number, { gid: asked, round, chosenUpTo }: CheckpointMessageOf<'AskForCheckpoint'>): void {
     const { groupIdx, store, load, time } = this.#ports;
     if (this.#stopped || !this.#isOurs(asked)) return;
-    const gid = this.#ports.gid();
+    const historyId = this.#ports.historyId();
     const stored = this.#isSound ? store.list(groupIdx) : [];
     const offered = stored.findLast((each) => this.#isChecked(each));
     const { instanceId = 0, bytesTotal: bytes = 0 } = offered?.manifest ?? {};
@@ -84,7 +84,7 @@ export class Provider {
     this.#ports.send(from, {
       kind: 'CheckpointOffer',
       groupIdx,
-      gid,
+      gid: historyId,
       round,
       id,
       instanceId,
@@ -169,11 +169,11 @@ export class Provider {
   }
 
   /**
-   * Whether a peer's message is meant for this group. 0 is accepted, too, since an empty node does not know the gid
-   * yet.
+   * Whether a peer's message is meant for this group. 0 is accepted, too, since an empty node does not know the history
+   * id yet.
    */
-  #isOurs(gid: number): boolean {
-    return gid === 0 || gid === this.#ports.gid();
+  #isOurs(historyId: number): boolean {
+    return historyId === 0 || historyId === this.#ports.historyId();
   }
 
   /**

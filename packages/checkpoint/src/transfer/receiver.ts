@@ -33,8 +33,8 @@ export interface ReceiverPorts {
   readonly store: CheckpointStore;
   readonly compression: Compression;
   /**
-   * Whether a checkpoint belongs to this group, whose gid an offline repair may have changed since. By default, it must
-   * have the current gid.
+   * Whether a checkpoint belongs to this group, whose history id an offline repair may have changed since. By default,
+   * it must have the current history id.
    */
   isOurs?(state: Pick<Manifest, 'gid' | 'instanceId'>): boolean;
   /** Whether a peer is up. Without this method, all peers count as up. */
@@ -45,7 +45,7 @@ export interface ReceiverPorts {
 
 export interface ReceiverTask {
   readonly groupIdx: number;
-  readonly gid: number;
+  readonly historyId: number;
   readonly from: number;
   readonly transfer: number;
   readonly id: string;
@@ -164,12 +164,12 @@ export class Receiver {
 
   /** Asks the sender to begin the transfer. The request can be repeated, since the sender ignores duplicates. */
   #ask(): void {
-    const { groupIdx, gid, from, transfer, id, base } = this.#task;
+    const { groupIdx, historyId, from, transfer, id, base } = this.#task;
     const { fileIdx, offset } = this.#folder?.position ?? { fileIdx: 0, offset: 0 };
     this.#ports.send(from, {
       kind: 'TakeCheckpoint',
       groupIdx,
-      gid,
+      gid: historyId,
       transfer,
       id,
       fileIdx,
@@ -287,9 +287,9 @@ export class Receiver {
   async #begin({ data }: SendFile): Promise<void> {
     const { store } = this.#ports;
     const identified = unsealManifest(store.codec, data.slice());
-    const { groupIdx, gid, id } = this.#task;
+    const { groupIdx, historyId, id } = this.#task;
     const { manifest } = identified;
-    const isOurs = gid === 0 || (this.#ports.isOurs?.(manifest) ?? manifest.gid === gid);
+    const isOurs = historyId === 0 || (this.#ports.isOurs?.(manifest) ?? manifest.gid === historyId);
     if (identified.id !== id || manifest.groupIdx !== groupIdx || !isOurs) {
       const facts = { id, found: identified.id };
       throw new GaiosError('CHECKPOINT_BAD_MANIFEST', 'the manifest belongs to another checkpoint', {

@@ -19,11 +19,11 @@ export const GROUP_IDX_MAX = 65_535;
 /** Identifies the incarnation of a group that a command is to destroy. */
 interface Ending {
   readonly groupIdx: number;
-  /** The gid of the group, or 0 to match any gid. */
+  /** The history id of the group, or 0 to match any history id. */
   readonly gid: number;
   /**
-   * The incarnation number (`GroupEntry.life`). It tells incarnations apart while the directory does not know the gid
-   * of an initial group. If it is absent, any incarnation matches.
+   * The incarnation number (`GroupEntry.life`). It tells incarnations apart while the directory does not know the
+   * history id of an initial group. If it is absent, any incarnation matches.
    */
   readonly life?: number;
 }
@@ -35,8 +35,8 @@ export interface DirectoryCommandMap {
    */
   found: { readonly groupCount: number; readonly members: Target };
   /**
-   * Creates a group. The proposer picks a random `gid`. The group is bootstrapped with this gid, which tells it apart
-   * from other incarnations of the same index.
+   * Creates a group. The proposer picks a random `gid`. The group is bootstrapped with this history id, which tells it
+   * apart from other incarnations of the same index.
    */
   create: {
     readonly groupIdx: number;
@@ -54,7 +54,7 @@ export interface DirectoryCommandMap {
   keep: { readonly groupIdx: number };
   /**
    * Records which slots of the group another group claims as well (`GroupEntry.compared`). A further command with the
-   * same gid can only remove slots from that list, so a late command does no harm.
+   * same history id can only remove slots from that list, so a late command does no harm.
    */
   compared: {
     readonly groupIdx: number;
@@ -77,7 +77,9 @@ export interface DirectoryCommandMap {
     readonly gid: number;
     readonly version: number;
     readonly members: Target;
-    /** The gids that the group had before offline repairs (`Configuration.formerEras` in the core). Absent: none. */
+    /**
+     * The history ids that the group had before offline repairs (`Configuration.formerEras` in the core). Absent: none.
+     */
     readonly formerGids?: readonly number[];
   };
   /** Records the kinds of groups for which a node has state machines. Without `kinds`, the node accepts every kind. */
@@ -131,7 +133,7 @@ const checks: Checks = {
       ? undefined
       : `groupCount is an integer from 1 to ${GROUP_IDX_MAX + 1}`,
   create: (command) =>
-    indexProblem(command) ?? gidProblem(command, 1) ?? kindProblem(command) ?? foundersProblem(command),
+    indexProblem(command) ?? historyIdProblem(command, 1) ?? kindProblem(command) ?? foundersProblem(command),
   destroy: (command) => endingProblem(command),
   drop: (command) => endingProblem(command),
   keep: (command) => indexProblem(command),
@@ -147,9 +149,9 @@ const checks: Checks = {
       : 'a disk is forgotten or not',
   update: (command) =>
     indexProblem(command) ??
-    gidProblem(command, 0) ??
+    historyIdProblem(command, 0) ??
     (isCount(command['version']) ? undefined : 'a version is an integer') ??
-    (areGids(command['formerGids']) ? undefined : 'former gids are integers'),
+    (areHistoryIds(command['formerGids']) ? undefined : 'former gids are integers'),
 };
 
 /** Describes what is wrong with a command, or returns undefined if it is valid. It does not check the members. */
@@ -169,12 +171,12 @@ const indexProblem = ({ op, groupIdx }: Readonly<Record<string, unknown>>): Prob
   return `groupIdx is an integer from ${min} to ${GROUP_IDX_MAX}`;
 };
 
-const gidProblem = ({ gid }: Readonly<Record<string, unknown>>, min: number): Problem =>
+const historyIdProblem = ({ gid }: Readonly<Record<string, unknown>>, min: number): Problem =>
   isCount(gid) && gid >= min ? undefined : `a gid is an integer from ${min} to 2^53-1`;
 
 const endingProblem = (command: Readonly<Record<string, unknown>>): Problem =>
   indexProblem(command) ??
-  gidProblem(command, 0) ??
+  historyIdProblem(command, 0) ??
   (command['life'] === undefined || isCount(command['life']) ? undefined : 'an incarnation is an integer');
 
 const kindProblem = ({ kind }: Readonly<Record<string, unknown>>): Problem =>
@@ -208,6 +210,6 @@ export const isComparison = (value: unknown): boolean =>
   Array.isArray(value['disputed']) &&
   value['disputed'].every((each) => Array.isArray(each) && each.length === 2 && each.every(isCount));
 
-/** Whether the value is a list of gids, or undefined. */
-export const areGids = (gids: unknown): boolean =>
+/** Whether the value is a list of history ids, or undefined. */
+export const areHistoryIds = (gids: unknown): boolean =>
   gids === undefined || (Array.isArray(gids) && gids.every(isCount));

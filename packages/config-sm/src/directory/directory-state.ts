@@ -8,7 +8,7 @@ import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import type { Speaker } from '@gaios/core';
 import { isCount } from '@gaios/sm-base/internal';
 import {
-  areGids,
+  areHistoryIds,
   areSpeakers,
   isComparison,
   problemOf,
@@ -24,7 +24,7 @@ export type GroupState = 'live' | 'draining' | 'destroyed';
 
 export interface GroupEntry {
   readonly groupIdx: number;
-  /** The group's gid, or 0 for an initial group that has not reported it yet. */
+  /** The group's history id, or 0 for an initial group that has not reported it yet. */
   readonly gid: number;
   /** How many groups were created under this index so far; 0: this is an initial group. */
   readonly life: number;
@@ -34,7 +34,7 @@ export interface GroupEntry {
   readonly members: Target;
   /** Determines which state machines the group has; '' for initial groups. */
   readonly kind: string;
-  /** The gids of earlier generations, which were ended by offline repairs. Absent: none. */
+  /** The history ids of earlier generations, which were ended by offline repairs. Absent: none. */
   readonly formerGids?: readonly number[];
   /** While the group is draining: the members that have finished all their work for it. */
   readonly drained?: readonly number[];
@@ -45,7 +45,7 @@ export interface GroupEntry {
   readonly hasSlots?: true;
   /**
    * The result of comparing the owners of slots after a repair or a restore. `disputed` lists the slots that another
-   * group claims as well, and `gid` is the gid that this group had at the comparison.
+   * group claims as well, and `gid` is the history id that this group had at the comparison.
    */
   readonly compared?: {
     readonly gid: number;
@@ -137,8 +137,8 @@ const executions: Executions = {
     const last = entries.get(groupIdx);
     if (last?.state === 'live') return refused('GROUP_EXISTS', { groupIdx, gid: last.gid });
     if (last?.state === 'draining') return refused('GROUP_DRAINING', { groupIdx, gid: last.gid });
-    // Refuse the gid of the previous incarnation, since its messages must be distinguishable from those of the new
-    // group.
+    // Refuse the history id of the previous incarnation, since its messages must be distinguishable from those of the
+    // new group.
     if (last?.gid === gid) return refused('INVALID_ARGUMENT', { groupIdx, gid });
     const nodeIds = members.map(({ nodeId }) => nodeId).filter((id) => !takes(announced.get(id), kind));
     if (nodeIds.length > 0) return refused('UNKNOWN_KIND', { groupIdx, kind, nodeIds });
@@ -195,7 +195,8 @@ const executions: Executions = {
     if (!isRepaired && version <= entry.version) {
       return refused('VERSION_CONFLICT', { groupIdx, expected: version, actual: entry.version });
     }
-    // Take the gid from the report if the entry has none. An initial group gets its gid only when it is bootstrapped.
+    // Take the history id from the report if the entry has none. An initial group gets its history id only when it is
+    // bootstrapped.
     const changed = { ...entry, version, members };
     if (isRepaired) return done({ ...changed, gid, formerGids });
     return done({ ...changed, gid: entry.gid === 0 ? gid : entry.gid });
@@ -225,8 +226,8 @@ const destroyed = (entry: GroupEntry): GroupEntry => {
 };
 
 /**
- * Whether a command's gid and incarnation number refer to this entry. A gid of 0, in the command or in the entry, is
- * not known yet and matches any gid.
+ * Whether a command's history id and incarnation number refer to this entry. A history id of 0, in the command or in
+ * the entry, is not known yet and matches any history id.
  */
 const isMeant = (entry: GroupEntry, gid: number, life = entry.life): boolean =>
   life === entry.life && (gid === 0 || entry.gid === 0 || entry.gid === gid);
@@ -300,7 +301,7 @@ const STATES: ReadonlySet<unknown> = new Set<GroupState>(['live', 'draining', 'd
 const isEntry = (entry: unknown): entry is GroupEntry => {
   if (!isRecord(entry)) return false;
   const { groupIdx, gid, life, state, version, members, kind, drained = [], formerGids, compared } = entry;
-  if (!areGids(formerGids) || (compared !== undefined && !isComparison(compared))) return false;
+  if (!areHistoryIds(formerGids) || (compared !== undefined && !isComparison(compared))) return false;
   if (!Array.isArray(drained) || !drained.every(isCount)) return false;
   if (![groupIdx, gid, life, version].every(isCount) || !STATES.has(state) || typeof kind !== 'string') {
     return false;

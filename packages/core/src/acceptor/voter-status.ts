@@ -62,14 +62,14 @@ export class VoterStatus {
    * the bootstrap.
    */
   get isEmptyInGroup(): boolean {
-    const { configuration, heardGid } = this.#state;
-    return isInitial(configuration) && heardGid !== 0 && !isOnRecord(configuration, this.#self);
+    const { configuration, heardHistoryId } = this.#state;
+    return isInitial(configuration) && heardHistoryId !== 0 && !isOnRecord(configuration, this.#self);
   }
 
   /**
    * Whether to answer a request for votes. A disk that is not bound does not vote, since it may have forgotten promises
-   * (rule 7). Before this replica has concluded instance 1, it votes for that instance only, and no longer once a gid
-   * has shown that the group already has a log.
+   * (rule 7). Before this replica has concluded instance 1, it votes for that instance only, and no longer once a
+   * history id has shown that the group already has a log.
    */
   answersVotes(instanceId: number): boolean {
     if (this.isJoining) return false;

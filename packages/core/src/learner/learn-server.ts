@@ -5,7 +5,7 @@
 
 import type { LogRecord } from '@gaios/sm-base';
 import type { Load } from '../protocol/effects.ts';
-import { gidAt } from '../protocol/generations.ts';
+import { historyIdAt } from '../protocol/generations.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import type { LearnStream, ReplicaState } from '../state/state.ts';
@@ -62,8 +62,8 @@ export class LearnServer {
     const { chosenUpTo } = learner;
     const minChosen = this.#keptFrom;
     const followed = alive.has(leader.nodeId) ? { leader: leader.nodeId } : {};
-    const gid = gidAt(this.#state.configuration, from);
-    this.#out.send(peer, { kind: 'SendNowInstanceId', chosenUpTo, minChosen, ...followed }, gid);
+    const historyId = historyIdAt(this.#state.configuration, from);
+    this.#out.send(peer, { kind: 'SendNowInstanceId', chosenUpTo, minChosen, ...followed }, historyId);
   }
 
   confirmAskForLearn(peer: number, from: number): void {
@@ -90,8 +90,8 @@ export class LearnServer {
     stream.next = last.instanceId + 1;
     stream.unacked.push({ upTo: last.instanceId, bytes });
     const { chosenUpTo } = this.#state.learner;
-    const gid = gidAt(this.#state.configuration, load.from);
-    this.#out.send(load.peer, { kind: 'SendLearnValue', entries, chosenUpTo }, gid);
+    const historyId = historyIdAt(this.#state.configuration, load.from);
+    this.#out.send(load.peer, { kind: 'SendLearnValue', entries, chosenUpTo }, historyId);
     this.#pump(load.peer, stream);
   }
 

@@ -171,7 +171,13 @@ describe('a checkpoint that is installed', () => {
   test('gives a replica without instance 1 its configuration', () => {
     replica = new Replica(options(), { stored: undefined, tail: [] });
     expect(replica.install(base(9))).toBe('installed');
-    expect(replica.view).toMatchObject({ gid: 77, chosenUpTo: 9, minChosen: 10, votes: true, bound: true });
+    expect(replica.view).toMatchObject({
+      historyId: 77,
+      chosenUpTo: 9,
+      minChosen: 10,
+      votes: true,
+      bound: true,
+    });
   });
 
   test('does not make an unbound disk a voter', () => {

@@ -35,7 +35,7 @@ export type CoalescedMessage = { [K in CoalescedMessageKind]: CoalescedMessageOf
 /** A vote, together with the group that it belongs to. */
 export interface GroupVote {
   readonly groupIdx: number;
-  readonly gid: number;
+  readonly historyId: number;
   readonly step: Vote;
 }
 

@@ -25,13 +25,16 @@ export interface Member {
 }
 
 export interface Configuration {
-  /** Identifies this incarnation of the group and its current generation; 0 before instance 1. */
+  /**
+   * The history id, which identifies this incarnation of the group and its current generation; 0 before instance 1. The
+   * field is named `gid`, because a configuration is stored as JSON with these keys.
+   */
   readonly gid: number;
   /**
    * The incarnation number of the group. A group index can be used again after its group was destroyed, and this number
    * tells the uses apart. The node that starts the replica supplies it. It is absent for the first incarnation, which
-   * the options define. The number is on disk before the group is bootstrapped and has a gid, so that the group's files
-   * are never mistaken for the files of another incarnation.
+   * the options define. The number is on disk before the group is bootstrapped and has a history id, so that the
+   * group's files are never mistaken for the files of another incarnation.
    */
   readonly life?: number;
   /**
@@ -67,7 +70,7 @@ export interface Configuration {
 
 /**
  * A former generation of the group. It ended when the group had lost its quorum for good, and an offline repair
- * continued the group under another gid.
+ * continued the group under another history id.
  */
 export interface FormerEra {
   readonly gid: number;
@@ -79,7 +82,7 @@ export interface FormerEra {
   readonly plan: string;
 }
 
-/** What an offline repair adds to a change: the gid from the next instance on, and what it did to the log. */
+/** What an offline repair adds to a change: the history id from the next instance on, and what it did to the log. */
 export type Repair = Pick<FormerEra, 'gid' | 'certainUpTo' | 'plan'>;
 
 /**
@@ -221,8 +224,8 @@ const isSound = ({ members, outgoing }: ConfigurationChange, former: readonly st
 
 /**
  * Applies a change at an instance. A change has no effect if it was made from another version or for another
- * incarnation of the group (phxpaxos: gid and version conflict). It has none either if its sides contradict each other
- * or have no voters, or if it binds a disk that has lost its binding before and is not readmitted.
+ * incarnation of the group (phxpaxos: history id and version conflict). It has none either if its sides contradict each
+ * other or have no voters, or if it binds a disk that has lost its binding before and is not readmitted.
  */
 export const applyChange = (
   current: Configuration,
@@ -251,8 +254,8 @@ export const applyChange = (
 };
 
 /**
- * Whether a repair may start a new generation: the group must be bootstrapped, and the repair's gid must never have
- * been used. Reusing an old gid would let the nodes back in that an earlier repair has shut out.
+ * Whether a repair may start a new generation: the group must be bootstrapped, and the repair's history id must never
+ * have been used. Reusing an old history id would let the nodes back in that an earlier repair has shut out.
  */
 const startsGeneration = (current: Configuration, { gid }: Repair): boolean =>
   !isInitial(current) &&

@@ -24,7 +24,7 @@ export interface Write {
 
 export interface Send {
   readonly to: number;
-  readonly gid: number;
+  readonly historyId: number;
   readonly message: Message;
   /**
    * The message must not be sent before this write is durable. The driver passes a message that is addressed to this
@@ -80,12 +80,13 @@ export interface ReplicaEventMap {
     readonly peer: number;
   };
   /**
-   * The replica has refused a message. `gid` is the gid in that message, or 0 if its sender did not know the gid yet.
+   * The replica has refused a message. `historyId` is the history id in that message, or 0 if its sender did not know
+   * the history id yet.
    */
   messageRejected: {
     readonly peer: number;
     readonly message: string;
-    readonly gid: number;
+    readonly historyId: number;
     readonly reason: string;
   };
   /**

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { configuration, disk, member, three } from '../../test/step.ts';
 import { applyChange, decodeChange, encodeChange, initialConfiguration } from './configuration.ts';
-import { gidAt, isFromCertainPast, isStateOf } from './generations.ts';
+import { historyIdAt, isFromCertainPast, isStateOf } from './generations.ts';
 
 const repair = { gid: 99, certainUpTo: 7, plan: 'abc' };
 const change = { gid: three.gid, fromVersion: three.version, members: [member(1)], repair };
@@ -48,8 +48,12 @@ describe('a repair', () => {
 
 describe('the generations of a group', () => {
   test('each instance has the gid under which it was proposed', () => {
-    expect([1, 9, 10].map((instanceId) => gidAt(repaired, instanceId))).toEqual([three.gid, three.gid, 99]);
-    expect(gidAt(configuration([member(1)]), 1)).toBe(configuration([member(1)]).gid);
+    expect([1, 9, 10].map((instanceId) => historyIdAt(repaired, instanceId))).toEqual([
+      three.gid,
+      three.gid,
+      99,
+    ]);
+    expect(historyIdAt(configuration([member(1)]), 1)).toBe(configuration([member(1)]).gid);
   });
 
   test.each([
@@ -67,8 +71,8 @@ describe('the generations of a group', () => {
   });
 
   test('only a node that holds nothing uncertain may go on learning an ended generation', () => {
-    const heard = (message: Parameters<typeof isFromCertainPast>[2], gid = three.gid): boolean =>
-      isFromCertainPast(repaired, gid, message);
+    const heard = (message: Parameters<typeof isFromCertainPast>[2], historyId = three.gid): boolean =>
+      isFromCertainPast(repaired, historyId, message);
     expect(heard({ kind: 'AskForLearn', from: 8 })).toBe(true);
     expect(heard({ kind: 'AskForLearn', from: 9 })).toBe(false);
     expect(heard({ kind: 'ConfirmAskForLearn', from: 8 })).toBe(true);

@@ -62,8 +62,8 @@ export interface ReplicaOptions {
   readonly life?: number;
   /** See `Configuration.founders`. */
   readonly founders?: readonly Speaker[] | undefined;
-  /** The gid of the group if this node proposes instance 1: random, 1 … 2^53-1. */
-  readonly gidProposal: number;
+  /** The history id of the group if this node proposes instance 1: random, 1 … 2^53-1. */
+  readonly historyIdProposal: number;
   /** See `Configuration.initialGroups`; used if this node proposes instance 1. */
   readonly initialGroups?: number;
   readonly tuning: ReplicaTuning;
@@ -157,7 +157,7 @@ export interface ReplicaView {
   readonly promised: number;
   /** The highest ballot that a voter has named to this replica, for example in a refusal. */
   readonly highestSeen: number;
-  readonly gid: number;
+  readonly historyId: number;
   readonly chosenUpTo: number;
   readonly minChosen: number;
   readonly checksum: number;
@@ -246,12 +246,12 @@ export interface ReplicaSteps {
    * Accepts the next instance. Call this in place of `receive` with an `Accept`. Answer with an `AcceptReply` when the
    * write is durable.
    */
-  accept(from: Speaker, gid: number, next: NextInstance): Effects | undefined;
+  accept(from: Speaker, historyId: number, next: NextInstance): Effects | undefined;
   /**
    * Counts the votes of these voters. Call this in place of `receive` with the `AcceptReply` of each voter. Only the
    * last of the votes may complete a quorum. Returns `NO_EFFECTS` if the votes decide nothing.
    */
-  count(voters: readonly Speaker[], gid: number, vote: Vote): Effects | undefined;
+  count(voters: readonly Speaker[], historyId: number, vote: Vote): Effects | undefined;
   /**
    * When to call `tick` after a leader's step on the fast path. It is cheaper to compute than
    * `ReplicaInputs.deadlineMs`.
@@ -264,7 +264,7 @@ export interface ReplicaInputs {
   /** Call this first in each turn, with the monotonic clock and the wall clock. */
   clock(nowMs: number, wallMs: number): void;
   /** Handles a message. Returns whether `take` may have effects to return, which is not the case for most votes. */
-  receive(from: Speaker, message: Message, gid: number): boolean;
+  receive(from: Speaker, message: Message, historyId: number): boolean;
   /** Adds proposals that must share an instance. Returns the seq of the first; the others follow it. */
   propose(requests: readonly ProposalRequest[]): number;
   /**

@@ -108,10 +108,10 @@ test('nothing is taken twice', () => {
   expect(present(out.take())).toEqual({});
 });
 
-test('every message has the gid of the group', () => {
+test('every message has the history id of the group', () => {
   const { out } = step();
   out.send(2, hello);
-  expect(out.take().sends[0]?.gid).toBe(77);
+  expect(out.take().sends[0]?.historyId).toBe(77);
 });
 
 test('the incarnation of the group is on disk before the group is bootstrapped', () => {

@@ -94,11 +94,11 @@ export class EffectBuffer {
   }
 
   /**
-   * Sends a message without waiting for any write. Pass `gid` if the receiver is still in a former generation of the
-   * group (protocol/generations.ts).
+   * Sends a message without waiting for any write. Pass `historyId` if the receiver is still in a former generation of
+   * the group (protocol/generations.ts).
    */
-  send(to: number, message: Message, gid?: number): void {
-    this.#push(to, message, 0, gid);
+  send(to: number, message: Message, historyId?: number): void {
+    this.#push(to, message, 0, historyId);
   }
 
   /**
@@ -159,9 +159,9 @@ export class EffectBuffer {
     return { installed, ...effects };
   }
 
-  #push(to: number, message: Message, after: WriteSeq, gid = this.#state.configuration.gid): void {
+  #push(to: number, message: Message, after: WriteSeq, historyId = this.#state.configuration.gid): void {
     this.#isEmpty = false;
-    this.#sends = appended(this.#sends, { to, gid, message, after });
+    this.#sends = appended(this.#sends, { to, historyId, message, after });
   }
 
   #takeWrite(): Write | undefined {

@@ -20,7 +20,7 @@ export const session = (gid: number, groupIdx: number, instanceId: number): Sess
 /** @throws GaiosError INVALID_ARGUMENT, FOREIGN_SESSION */
 export const checkConsistency = (
   consistency: Consistency,
-  group: { readonly groupIdx: number; readonly gid: number },
+  group: { readonly groupIdx: number; readonly historyId: number },
 ): void => {
   if (!isConsistency(consistency)) throw wrong(consistency);
   if (typeof consistency === 'string' || consistency.level === 'bounded') return;
@@ -28,9 +28,9 @@ export const checkConsistency = (
   if (groupIdx !== group.groupIdx) throw wrong(consistency);
   // A group's gid is 0 while this node does not know which incarnation of the group it runs. Accept the read then,
   // because the node checks it again before it answers.
-  if (group.gid === 0 || gid === group.gid) return;
+  if (group.historyId === 0 || gid === group.historyId) return;
   throw new GaiosError('FOREIGN_SESSION', undefined, {
-    facts: { groupIdx, gid: group.gid, sessionGid: gid },
+    facts: { groupIdx, gid: group.historyId, sessionGid: gid },
   });
 };
 

@@ -10,7 +10,7 @@ test('a replica that is removed before it has caught up stops catching up', () =
     logBytes: { reserve: 1_000 },
     valueBytesMax: 10,
   };
-  const group = { view: { gid: 7, chosenUpTo: 138, leader: 2 }, leads: false, isRemoved: false };
+  const group = { view: { historyId: 7, chosenUpTo: 138, leader: 2 }, leads: false, isRemoved: false };
   const catchingUp = new CatchingUp(shared, group, 2, 0);
   catchingUp.peerReported(2, { gid: 7, chosenUpTo: 150 });
   expect(catchingUp.isDone).toBe(false);

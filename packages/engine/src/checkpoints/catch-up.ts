@@ -72,7 +72,7 @@ export class CatchingUp {
   }
 
   peerReported(nodeId: number, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
-    if (gid !== this.#group.view.gid || !this.#witnesses.includes(nodeId)) return;
+    if (gid !== this.#group.view.historyId || !this.#witnesses.includes(nodeId)) return;
     this.#target = chosenUpTo;
     if (nodeId === this.#sender) this.#senderUpTo = chosenUpTo;
   }

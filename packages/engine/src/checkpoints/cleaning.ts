@@ -151,7 +151,7 @@ export class GroupCleaning {
 
   /** Call when a peer reports how far it is. */
   peerReported(identity: Identity, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
-    if (this.#stopped || gid !== this.#group.view.gid || !this.#isMember(identity.nodeId)) return;
+    if (this.#stopped || gid !== this.#group.view.historyId || !this.#isMember(identity.nodeId)) return;
     this.#reports.set(identity.nodeId, { identity, chosenUpTo });
     // Use the report to release log that is held for this peer. A receiver of a checkpoint that has restarted never
     // says that it has caught up.

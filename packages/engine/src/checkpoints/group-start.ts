@@ -78,8 +78,8 @@ export class GroupStart {
   }
 
   /**
-   * Sets aside the checkpoints that do not belong to this group. It does nothing while the log has no gid, since their
-   * owner cannot be told then.
+   * Sets aside the checkpoints that do not belong to this group. It does nothing while the log has no history id, since
+   * their owner cannot be told then.
    */
   async claim(): Promise<void> {
     const { groupIdx, view } = this.#group;

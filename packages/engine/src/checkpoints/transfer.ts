@@ -141,9 +141,9 @@ export class CheckpointTransfer {
       groupIdx,
       bucket: shared.sending,
       event: (event) => (this.#tell[event.kind] as (event: TransferEvent) => void)(event),
-      gid: () => group.view.gid || group.bootstrap.gid,
-      // A node that does not know the group's gid yet accepts any checkpoint that a sender offers for the group.
-      isOurs: (state) => group.view.gid === 0 || isStateOf(group.view.configuration, state),
+      historyId: () => group.view.historyId || group.bootstrap.historyId,
+      // A node that does not know the group's history id yet accepts any checkpoint that a sender offers for the group.
+      isOurs: (state) => group.view.historyId === 0 || isStateOf(group.view.configuration, state),
       // Ask the known peers, the leader, and any node that has more log. A node with an empty disk knows the members
       // only from its options, and all of those may have left. The leader is certainly a member, and a node with more
       // log may be one.

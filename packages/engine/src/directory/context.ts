@@ -30,7 +30,7 @@ export interface NewGroups {
 
 /** The log of a replica that is deleted. */
 export interface DroppedLog {
-  readonly gid: number;
+  readonly historyId: number;
   readonly chosenUpTo: number;
   readonly configuration: Configuration | undefined;
 }
@@ -58,7 +58,7 @@ export interface GroupHost {
   /** Waits without a time limit until the group's machines are idle, and then deletes what they have left behind. */
   outlast(group: Group): Promise<void>;
   /** Moves the log and the checkpoints of an ended group aside, so that `drop` does not delete them. */
-  setAside(groupIdx: number, gid: number): Promise<void>;
+  setAside(groupIdx: number, historyId: number): Promise<void>;
   /** Deletes everything that the disk has of the group. Calls `dropped` when that is durable. */
   drop(groupIdx: number, log: DroppedLog | undefined, dropped: () => void): Promise<void>;
   /** Deletes a checkpoint of the group that an earlier process has received in part. */

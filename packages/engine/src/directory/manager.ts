@@ -72,7 +72,7 @@ export class DirectoryManager {
     this.reconciler = new GroupReconciler({
       nodeId,
       storageId: node.self.storageId,
-      bootstrap: { members: initialMembers(options), gid: 0, life: 0, kind: '' },
+      bootstrap: { members: initialMembers(options), historyId: 0, life: 0, kind: '' },
       // With `discover`, bootstrap only group 0. Such a cluster begins with one voter, and adds the other groups when
       // it has more.
       groupCount: initialCount(options.discover === undefined ? options.groupCount : 1, stored),
@@ -142,7 +142,7 @@ export class DirectoryManager {
     const entry = this.machine.get(groupIdx);
     if (entry === undefined || entry.state === 'destroyed' || !awaitsBootstrap(entry)) return false;
     const group = this.#context.table.at(groupIdx);
-    return group?.bootstrap.life !== entry.life || group.gid === 0;
+    return group?.bootstrap.life !== entry.life || group.historyId === 0;
   }
 
   /** Lines for people about the groups that cannot be bootstrapped while some of their voters are down. */
@@ -275,9 +275,9 @@ export class DirectoryManager {
   info(entry: Omit<GroupInfo, 'runsHere'>): GroupInfo {
     const group = this.#context.table.at(entry.groupIdx);
     const runsHere = group !== undefined && group.bootstrap.life === entry.life;
-    // If the entry has no gid, take it from the running group. The directory learns the gid of an initial group only
-    // when the group's first change is reported.
-    const gid = entry.gid === 0 && runsHere ? group.gid : entry.gid;
+    // If the entry has no history id, take it from the running group. The directory learns the history id of an initial
+    // group only when the group's first change is reported.
+    const gid = entry.gid === 0 && runsHere ? group.historyId : entry.gid;
     if (entry.groupIdx !== 0 || group === undefined) return { ...entry, gid, runsHere };
     // Take the members of group 0 from its own log, which every node has, instead of from the entry.
     const { version } = group.view.configuration;

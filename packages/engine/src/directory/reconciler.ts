@@ -106,7 +106,7 @@ export class GroupReconciler {
   get groupCount(): number {
     const { groupCount, table } = this.#parts;
     const bootstrapped = bootstrappedCount(table.at(0)?.view.configuration) ?? groupCount;
-    const running = table.all.filter(({ bootstrap, gid }) => bootstrap.life === 0 && gid !== 0);
+    const running = table.all.filter(({ bootstrap, historyId }) => bootstrap.life === 0 && historyId !== 0);
     const known = [...this.#met, ...running.map(({ groupIdx }) => groupIdx)];
     return known.reduce(
       (count, groupIdx) => Math.max(count, groupIdx + 1),
@@ -124,8 +124,8 @@ export class GroupReconciler {
     const isNew = endOf(this.#onDisk.get(0) ?? NOTHING) === 0;
     const { groupCount, host, bootstrap } = this.#parts;
     const starting = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx).filter((groupIdx) => {
-      const { life, gid } = storedIncarnation(this.#onDisk.get(groupIdx) ?? NOTHING);
-      return groupIdx === 0 || (life === 0 && (isNew || gid !== 0));
+      const { life, historyId } = storedIncarnation(this.#onDisk.get(groupIdx) ?? NOTHING);
+      return groupIdx === 0 || (life === 0 && (isNew || historyId !== 0));
     });
     // Validate the machines of all groups before starting any. If one group's machines are refused, the machines of the
     // other groups must not have changed their files.
@@ -425,7 +425,7 @@ export class GroupReconciler {
     const { groupIdx, bootstrap } = group;
     const isGone = entry.state === 'destroyed' || bootstrap.life < entry.life;
     const code: EndCode = isGone ? 'GROUP_DESTROYED' : 'NOT_A_MEMBER';
-    const facts = { groupIdx, gid: group.gid };
+    const facts = { groupIdx, gid: group.historyId };
     // Mark the group as leaving before anything else. Code that is told of the end calls `reconcile` again, and must
     // not delete the group a second time.
     this.#leaving.add(groupIdx);
@@ -473,7 +473,7 @@ export class GroupReconciler {
     if (log === undefined || mayDelete({ kind: 'replica', isShutOut }, proof)) void drop();
     else
       void host
-        .setAside(groupIdx, log.gid)
+        .setAside(groupIdx, log.historyId)
         .then(drop, (error: unknown) => telemetry.log('error', NOT_SET_ASIDE, { groupIdx, error }));
     return true;
   }

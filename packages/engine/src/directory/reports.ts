@@ -181,7 +181,7 @@ export class DirectoryReports implements Due {
   #bootstrap(groupIdx: number): DirectoryCommand | 'nothing' | 'later' {
     const { table, directory } = this.#context;
     const group = table.at(groupIdx);
-    if (group === undefined || group.gid === 0) return 'nothing';
+    if (group === undefined || group.historyId === 0) return 'nothing';
     const zero = table.at(0);
     const bootstrapped = bootstrappedCount(zero?.view.configuration);
     if (zero === undefined || bootstrapped === undefined || !directory.hasStarted) return 'later';
@@ -247,7 +247,7 @@ const repairOf = ({ groupIdx, view, members, executor }: Group): DirectoryComman
 
 /** The command that tells the directory the present members of a group, if it does not have them yet. */
 const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' | 'later' => {
-  const { configuration, gid } = group.view;
+  const { configuration, historyId } = group.view;
   const { version, formerEras = [] } = configuration;
   const formerGids = formerEras.map((era) => era.gid);
   // Report a repair whatever its version, since a repaired group may continue from an earlier instance than the
@@ -268,6 +268,6 @@ const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' |
     group.membership.askHowFar();
     return 'later';
   }
-  const command = { op: 'update', groupIdx: group.groupIdx, gid, version, members } as const;
+  const command = { op: 'update', groupIdx: group.groupIdx, gid: historyId, version, members } as const;
   return isRepaired ? { ...command, formerGids } : command;
 };

@@ -18,10 +18,14 @@ const next = (instanceId: number, bytes = 3): NextInstance => ({
   value: new Uint8Array(bytes),
 });
 
-const stepOf = (groupIdx: number, instanceId: number) => ({ groupIdx, gid: 77, step: next(instanceId) });
+const stepOf = (groupIdx: number, instanceId: number) => ({
+  groupIdx,
+  historyId: 77,
+  step: next(instanceId),
+});
 
 class FakeGroup implements CoalescedGroup {
-  readonly gid = 77;
+  readonly historyId = 77;
   isStopped = false;
   proposes: ReturnType<CoalescedGroup['propose']>;
   accepts = true;
@@ -40,9 +44,9 @@ class FakeGroup implements CoalescedGroup {
   accept(): boolean {
     return this.accepts;
   }
-  count(voters: readonly Speaker[], gid: number, { instanceId }: Vote): void {
+  count(voters: readonly Speaker[], historyId: number, { instanceId }: Vote): void {
     const nodes = voters.map(({ nodeId }) => nodeId).join(' and ');
-    this.counted.push(`node ${nodes}, gid ${gid}, instance ${instanceId}`);
+    this.counted.push(`node ${nodes}, historyId ${historyId}, instance ${instanceId}`);
   }
 }
 
@@ -147,7 +151,7 @@ test('a group that needs no follower sends nothing', () => {
   expect(leader.groups[0].counted).toHaveLength(1);
 });
 
-const ownVotes = [['node 1, gid 77, instance 8'], ['node 1, gid 77, instance 3'], []];
+const ownVotes = [['node 1, historyId 77, instance 8'], ['node 1, historyId 77, instance 3'], []];
 
 test('own votes count when the commit is durable, together with the answer of the follower', () => {
   propose(8, 3, 5);
@@ -158,9 +162,9 @@ test('own votes count when the commit is durable, together with the answer of th
   expect(leader.groups.flatMap(({ counted }) => counted)).toEqual([]);
   leader.receive(identity(2), follower);
   expect(leader.groups.map(({ counted }) => counted)).toEqual([
-    ['node 1 and 2, gid 77, instance 8'],
-    ['node 1, gid 77, instance 3'],
-    ['node 1 and 2, gid 77, instance 5'],
+    ['node 1 and 2, historyId 77, instance 8'],
+    ['node 1, historyId 77, instance 3'],
+    ['node 1 and 2, historyId 77, instance 5'],
   ]);
 });
 
@@ -196,9 +200,9 @@ test('an own vote for another instance counts on its own', () => {
   leader.commit();
   leader.receive(identity(2), follower);
   expect(late.counted).toEqual([
-    'node 1, gid 77, instance 8',
-    'node 1, gid 77, instance 9',
-    'node 2, gid 77, instance 8',
+    'node 1, historyId 77, instance 8',
+    'node 1, historyId 77, instance 9',
+    'node 2, historyId 77, instance 8',
   ]);
 });
 
@@ -209,7 +213,7 @@ test('an own vote counts even if the answer ends before its group', () => {
   follower.commit();
   leader.commit();
   leader.receive(identity(2), follower);
-  expect(leader.groups[1].counted).toEqual(['node 1, gid 77, instance 3']);
+  expect(leader.groups[1].counted).toEqual(['node 1, historyId 77, instance 3']);
 });
 
 test('own votes count at once if an answer came before the disk', () => {
@@ -218,7 +222,10 @@ test('own votes count at once if an answer came before the disk', () => {
   follower.commit();
   leader.receive(identity(2), follower);
   leader.commit();
-  expect(leader.groups[0].counted).toEqual(['node 2, gid 77, instance 8', 'node 1, gid 77, instance 8']);
+  expect(leader.groups[0].counted).toEqual([
+    'node 2, historyId 77, instance 8',
+    'node 1, historyId 77, instance 8',
+  ]);
 });
 
 test('a follower answers once for all groups, when its commit is durable', () => {
@@ -239,9 +246,9 @@ test('a follower answers once for all groups, when its commit is durable', () =>
   leader.receive(identity(2), follower);
   expect([leader.flushed, follower.flushed]).toEqual([1, 0]);
   expect(leader.groups.flatMap(({ counted }) => counted)).toEqual([
-    'node 2, gid 77, instance 8',
-    'node 2, gid 77, instance 3',
-    'node 2, gid 77, instance 5',
+    'node 2, historyId 77, instance 8',
+    'node 2, historyId 77, instance 3',
+    'node 2, historyId 77, instance 5',
   ]);
 });
 
@@ -254,13 +261,13 @@ test('a follower handles the step of a group that is not settled as a message of
   expect(follower.received).toEqual([
     {
       groupIdx: 0,
-      gid: 77,
+      historyId: 77,
       message: { ...accept, chosenUpTo: 7, entries: [{ instanceId: 8, value: new Uint8Array(3) }] },
     },
     {
       groupIdx: 2,
       life: 4,
-      gid: 77,
+      historyId: 77,
       message: { ...accept, chosenUpTo: 4, entries: [{ instanceId: 5, value: new Uint8Array(3) }] },
     },
   ]);
@@ -270,9 +277,9 @@ test('a follower handles the step of a group that is not settled as a message of
 
 test('a group of another incarnation does not accept, and neither does one that does not exist', () => {
   const proposals = [
-    { groupIdx: 0, life: 1, gid: 77, step: next(8) },
-    { groupIdx: 2, life: 1, gid: 77, step: next(3) },
-    { groupIdx: 9, life: 0, gid: 77, step: next(5) },
+    { groupIdx: 0, life: 1, historyId: 77, step: next(8) },
+    { groupIdx: 2, life: 1, historyId: 77, step: next(3) },
+    { groupIdx: 9, life: 0, historyId: 77, step: next(5) },
   ];
   follower.coalescing.receive(identity(1), { kind: 'CoalescedAccept', proposals });
   expect(follower.received.map(({ groupIdx, life }) => [groupIdx, life])).toEqual([
@@ -307,8 +314,8 @@ test('votes for a disk that this node had before do not count', () => {
 
 test('votes for a former incarnation of a group do not count', () => {
   const votes = [
-    { groupIdx: 0, gid: 76, step: next(8) },
-    { groupIdx: 1, gid: 77, step: next(3) },
+    { groupIdx: 0, historyId: 76, step: next(8) },
+    { groupIdx: 1, historyId: 77, step: next(3) },
   ];
   leader.coalescing.receive(identity(2), { kind: 'CoalescedAcceptReply', proposer: disk(1), votes });
   expect(leader.groups.map(({ counted }) => counted.length)).toEqual([0, 1, 0]);

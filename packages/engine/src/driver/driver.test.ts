@@ -52,8 +52,8 @@ class FakeGroup implements Driven, DurabilityTarget {
   persisted(upTo: number): void {
     this.durability.persisted(upTo);
   }
-  send({ to, gid, message }: Send): void {
-    this.#rig.driver.outbox.add(to, { groupIdx: this.groupIdx, gid, message });
+  send({ to, historyId, message }: Send): void {
+    this.#rig.driver.outbox.add(to, { groupIdx: this.groupIdx, historyId, message });
   }
   chosen(instances: readonly ChosenInstance[]): void {
     for (const { instanceId } of instances) this.happened.push(`chosen ${this.groupIdx}/${instanceId}`);
@@ -138,7 +138,7 @@ const write = (seq: number): Write => ({ seq, meta, records: [] });
 const chosen = (instanceId: number): ChosenInstance[] => [
   { instanceId, ballot: 1, value: new Uint8Array(1) },
 ];
-const send = (to: number, message: Message, after = 0): Send => ({ to, gid: 1, message, after });
+const send = (to: number, message: Message, after = 0): Send => ({ to, historyId: 1, message, after });
 
 describe('a turn', () => {
   test('sends one payload to each peer for all groups, before a single commit', async () => {
@@ -256,7 +256,7 @@ describe('outbox', () => {
     const same: Message = { kind: 'AskForLearn', from: 1 };
     const alike: readonly (readonly [string, Partial<Effects>, Partial<Effects>])[] = [
       ['another group', { sends: [send(2, ask)] }, { sends: [send(3, ask)] }],
-      ['another gid', { sends: [send(2, ask), { ...send(3, ask), gid: 2 }] }, {}],
+      ['another history id', { sends: [send(2, ask), { ...send(3, ask), historyId: 2 }] }, {}],
       ['another message', { sends: [send(2, ask), send(3, { ...same, from: 2 })] }, {}],
       ['more messages', { sends: [send(2, ask), send(3, ask), send(3, ask)] }, {}],
     ];
@@ -286,7 +286,7 @@ test('on a fast disk, the votes leave right after the commit, and a further comm
   const rig = new Rig();
   rig.isFast = true;
   const group = rig.group(1);
-  const sends = [0, 1].map((after) => ({ to: 2, gid: 1, message: ask, after }));
+  const sends = [0, 1].map((after) => ({ to: 2, historyId: 1, message: ask, after }));
   group.effects.push({ ...nothing, write: write(1), sends, chosen: chosen(1), chosenAfter: 1 });
   group.chosen = () => {
     group.effects.push({ ...nothing, write: write(2) });

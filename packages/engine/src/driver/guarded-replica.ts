@@ -62,13 +62,13 @@ export class GuardedReplica {
     return this.#replica.steps.deadlineMs;
   }
 
-  receive(from: Speaker, message: Message, gid: number): void {
+  receive(from: Speaker, message: Message, historyId: number): void {
     // This does not use `#input`, to avoid allocating a closure for every message.
     if (this.#closed) return;
     try {
       this.#turns.begin();
       this.#tellTime();
-      if (this.#replica.receive(from, message, gid)) this.#guard.entering();
+      if (this.#replica.receive(from, message, historyId)) this.#guard.entering();
     } catch (error) {
       this.#guard.stop(error);
     }
@@ -87,12 +87,12 @@ export class GuardedReplica {
   }
 
   /** Accepts the next instance on the fast path. See `ReplicaSteps.accept`. */
-  acceptNext(from: Speaker, gid: number, next: NextInstance): Effects | undefined {
+  acceptNext(from: Speaker, historyId: number, next: NextInstance): Effects | undefined {
     if (this.#closed) return undefined;
     try {
       this.#turns.begin();
       this.#tellTime();
-      return this.#replica.steps.accept(from, gid, next);
+      return this.#replica.steps.accept(from, historyId, next);
     } catch (error) {
       this.#guard.stop(error);
       return undefined;
@@ -100,12 +100,12 @@ export class GuardedReplica {
   }
 
   /** Counts votes on the fast path. See `ReplicaSteps.count`. */
-  countNext(voters: readonly Speaker[], gid: number, vote: Vote): Effects | undefined {
+  countNext(voters: readonly Speaker[], historyId: number, vote: Vote): Effects | undefined {
     if (this.#closed) return undefined;
     try {
       this.#turns.begin();
       this.#tellTime();
-      return this.#replica.steps.count(voters, gid, vote);
+      return this.#replica.steps.count(voters, historyId, vote);
     } catch (error) {
       this.#guard.stop(error);
       return undefined;

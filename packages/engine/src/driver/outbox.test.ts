@@ -18,7 +18,7 @@ test('a turn with many small proposals makes no payload that is too large for th
   });
   const message: MessageOf<'SendNewValue'> = { kind: 'SendNewValue', boot: 1000, units: [proposals] };
   // In each of 20 groups, as many proposals as may wait go to the same new leader.
-  for (let groupIdx = 0; groupIdx < 20; groupIdx++) outbox.add(2, { groupIdx, gid: 1, message });
+  for (let groupIdx = 0; groupIdx < 20; groupIdx++) outbox.add(2, { groupIdx, historyId: 1, message });
   outbox.ship();
   expect(Math.max(...sent.consensus)).toBeLessThan(4 * MiB);
   expect(Math.max(...sent.bulk)).toBeLessThan(4 * MiB);

@@ -17,7 +17,7 @@ import { awaitedMembers } from './absent-learners.ts';
 
 export interface VersionedGroup {
   readonly groupIdx: number;
-  readonly gid: number;
+  readonly historyId: number;
   readonly clusterVersion: number;
   readonly members: readonly Member[];
   readonly view: { readonly configuration: Configuration };
@@ -140,7 +140,7 @@ export class ClusterVersions {
   }
 
   #mayRaise(group: VersionedGroup): boolean {
-    const isCurrent = group.gid !== 0 && group.hasReplayed && !group.lacksState;
+    const isCurrent = group.historyId !== 0 && group.hasReplayed && !group.lacksState;
     return isCurrent && group.refusal(true) === undefined && this.commonVersion(group) > group.clusterVersion;
   }
 

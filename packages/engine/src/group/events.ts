@@ -73,12 +73,12 @@ export const eventHandlers = (
       telemetry.emit('divergence', { groupIdx, ...facts });
       if (group.view.stopped !== undefined) group.stop(new InvariantViolation('replicas agree', facts));
     },
-    messageRejected: ({ peer, message, gid, reason }) => {
+    messageRejected: ({ peer, message, historyId, reason }) => {
       const { bound, configuration } = group.view;
-      // Report a peer with another gid as a node of another cluster, but only if this disk is bound. An unbound disk
-      // may be learning a repaired group from its beginning. It then has the gid from before the repair, while the
-      // others send the present one.
-      if (bound && gid !== 0 && gid !== configuration.gid) listener.strangerMet(peer, groupIdx);
+      // Report a peer with another history id as a node of another cluster, but only if this disk is bound. An unbound
+      // disk may be learning a repaired group from its beginning. It then has the history id from before the repair,
+      // while the others send the present one.
+      if (bound && historyId !== 0 && historyId !== configuration.gid) listener.strangerMet(peer, groupIdx);
       const text = `group ${groupIdx}, ${message}: ${reason}`;
       telemetry.emit('messageRejected', { peer, reason: text });
     },

@@ -7,7 +7,7 @@ import type { Group } from './group.ts';
 
 type Facts =
   | 'groupIdx'
-  | 'gid'
+  | 'historyId'
   | 'state'
   | 'view'
   | 'members'

@@ -43,7 +43,8 @@ export class GroupQuorum {
   get lostTo(): number[] {
     const { leadership, view } = this.#group;
     const mayVote = new Set([...this.liveVoters, ...this.down]);
-    if (view.gid === 0 || leadership.isKnown || quorumSystem(view.configuration).isQuorum(mayVote)) return [];
+    if (view.historyId === 0 || leadership.isKnown || quorumSystem(view.configuration).isQuorum(mayVote))
+      return [];
     return votersOf(view.configuration).filter((nodeId) => !mayVote.has(nodeId));
   }
 

@@ -18,13 +18,17 @@ export class GroupSender {
     this.#shared = shared;
   }
 
-  add(to: number, gid: number, message: Message): void {
+  add(to: number, historyId: number, message: Message): void {
     const groupIdx = this.#groupIdx;
     const life = this.#life;
     const { driver, liveness } = this.#shared;
     if (message.kind === 'SendNewValue')
-      driver.outbox.add(to, { groupIdx, life, gid, seenMs: liveness.seen.ms, message });
-    else driver.outbox.add(to, life === 0 ? { groupIdx, gid, message } : { groupIdx, life, gid, message });
+      driver.outbox.add(to, { groupIdx, life, historyId, seenMs: liveness.seen.ms, message });
+    else
+      driver.outbox.add(
+        to,
+        life === 0 ? { groupIdx, historyId, message } : { groupIdx, life, historyId, message },
+      );
   }
 
   /**
@@ -33,9 +37,9 @@ export class GroupSender {
    */
   releases(sends: readonly Send[]): void {
     const { driver, self } = this.#shared;
-    for (const { to, gid, message } of sends) {
+    for (const { to, historyId, message } of sends) {
       if (message.kind !== 'Release' || to === self.nodeId) continue;
-      this.add(to, gid, message);
+      this.add(to, historyId, message);
       driver.begin();
     }
   }
@@ -44,7 +48,7 @@ export class GroupSender {
     const { driver, self } = this.#shared;
     const answer = stoppedAnswer(self, view, message);
     if (answer === undefined) return;
-    this.add(nodeId, view.gid, answer);
+    this.add(nodeId, view.historyId, answer);
     driver.begin();
   }
 }

@@ -31,8 +31,8 @@ export interface SteadyStateHost extends Driven, Due {
   readonly tuning: Pick<Tuning, 'announceDelayMs'>;
   readonly isStopped: boolean;
   readonly leads: boolean;
-  readonly gid: number;
-  receive(from: Speaker, message: Message, gid: number): void;
+  readonly historyId: number;
+  receive(from: Speaker, message: Message, historyId: number): void;
   send(send: Send): void;
 }
 
@@ -55,8 +55,8 @@ export class GroupSteadyState implements CoalescedGroup {
     this.#shared = shared;
   }
 
-  get gid(): number {
-    return this.#group.gid;
+  get historyId(): number {
+    return this.#group.historyId;
   }
 
   get isStopped(): boolean {
@@ -74,24 +74,24 @@ export class GroupSteadyState implements CoalescedGroup {
       // Send a separate `Accept` to a follower whose link does not admit the shared message. The shared message goes on
       // the consensus channel, where it may find no room, or would overtake a large value.
       if (links.at(nodeId)?.admits(this.groupIdx, 'Accept', next.value.length) !== false) continue;
-      this.#group.send({ to: nodeId, gid: this.gid, message: acceptOf(next), after: 0 });
+      this.#group.send({ to: nodeId, historyId: this.historyId, message: acceptOf(next), after: 0 });
       shared = shared.filter((each) => each !== nodeId);
     }
     return shared === to ? proposed : { next, to: shared };
   }
 
-  accept(from: Speaker, gid: number, next: NextInstance): boolean {
-    const effects = this.#replica.acceptNext(from, gid, next);
+  accept(from: Speaker, historyId: number, next: NextInstance): boolean {
+    const effects = this.#replica.acceptNext(from, historyId, next);
     // Unlike `#perform`, this sets no deadline, because accepting a value gives a follower nothing to do later.
     if (effects !== undefined) this.#shared.driver.performStep(this.#group, effects);
     return effects !== undefined;
   }
 
-  count(voters: readonly Speaker[], gid: number, vote: Vote): void {
-    const effects = this.#replica.countNext(voters, gid, vote);
+  count(voters: readonly Speaker[], historyId: number, vote: Vote): void {
+    const effects = this.#replica.countNext(voters, historyId, vote);
     if (effects === undefined) {
       const message = acceptReplyOf(vote, this.#shared.self.storageId);
-      for (const voter of voters) this.#group.receive(voter, message, gid);
+      for (const voter of voters) this.#group.receive(voter, message, historyId);
     } else if (effects !== NO_EFFECTS) {
       this.#perform(effects);
     }

@@ -1,8 +1,8 @@
 /**
  * Tracks which cluster this node belongs to (docs/internals/protocol.md, "The identity of a cluster"). The id of a
- * cluster is the gid of group 0. So nobody configures the id: a cluster gets one when it is bootstrapped, restored or
- * repaired. A node whose disk is not bound yet adopts the id of the first peer that it connects to, and keeps that id
- * while it learns the log.
+ * cluster is the history id of group 0. So nobody configures the id: a cluster gets one when it is bootstrapped,
+ * restored or repaired. A node whose disk is not bound yet adopts the id of the first peer that it connects to, and
+ * keeps that id while it learns the log.
  */
 
 import { boundStorage, type Configuration } from '@gaios/core';

@@ -11,9 +11,9 @@ export const PURPOSES = ['production', 'copy'] as const;
 /** What the operator has said that an import or a repair is for. */
 export type Purpose = (typeof PURPOSES)[number];
 
-/** Returns the `copyId` for a cluster whose group 0 gets this gid, or undefined if the cluster is production. */
-export const copyIdFor = (purpose: Purpose | undefined, gid: number): number | undefined =>
-  purpose === 'production' ? undefined : gid;
+/** Returns the `copyId` for a cluster whose group 0 gets this history id, or undefined if the cluster is production. */
+export const copyIdFor = (purpose: Purpose | undefined, historyId: number): number | undefined =>
+  purpose === 'production' ? undefined : historyId;
 
 /** Returns the encoded node record with this `copyId` in place of any that the record had. */
 export const withCopyId = (bytes: Uint8Array, copyId: number | undefined): Uint8Array => {

@@ -10,7 +10,7 @@ import type { Run, Sighting } from './disk-history.ts';
 
 /** Which cluster a node belongs to, and how it knows. */
 export interface Affiliation {
-  /** The gid of group 0; 0: the node belongs to no cluster yet. */
+  /** The history id of group 0; 0: the node belongs to no cluster yet. */
   readonly clusterId: number;
   /** The ids that the cluster had before its last repairs. */
   readonly formerIds: readonly number[];

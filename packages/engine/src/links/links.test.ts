@@ -38,7 +38,7 @@ const forwarded = (bytes = 500, seqs = [1]): Message => {
 };
 const refusal = (verdict, expected) => ({
   groupIdx: 0,
-  gid: 1,
+  historyId: 1,
   message: { kind: 'SendNewValueReply', boot: 1, verdict, expected, leader: 2, ballot: 65_537 },
 });
 
@@ -70,7 +70,7 @@ class Rig {
 
   /** Runs a turn with these messages of groups, and returns all that was sent since the last one. */
   turn(...messages: [groupIdx: number, Message][]): { channel: Channel; payload: PeerPayload }[] {
-    for (const [groupIdx, message] of messages) this.#outbox.add(2, { groupIdx, gid: 1, message });
+    for (const [groupIdx, message] of messages) this.#outbox.add(2, { groupIdx, historyId: 1, message });
     this.#outbox.ship();
     return this.#sent.splice(0);
   }
@@ -207,7 +207,7 @@ describe('fragments', () => {
       rig.ack(fragment.id);
       open.push(...rig.fragments());
     }
-    const whole = encodePayload({ kind: 'messages', messages: [{ groupIdx: 0, gid: 1, message }] });
+    const whole = encodePayload({ kind: 'messages', messages: [{ groupIdx: 0, historyId: 1, message }] });
     expect(payloads.map((payload) => Buffer.compare(payload, whole))).toEqual([0]);
     expect(bytes).toBe(whole.length);
   });

@@ -47,25 +47,29 @@ export interface Span {
 const seqOf = (unit: ProposalUnit | undefined): number => unit?.[0]?.seq ?? 0;
 
 const seriesOf = (
-  gid: number,
+  historyId: number,
   { origin = 0, boot }: MessageOf<'SendNewValue' | 'SendNewValueReply'>,
-): string => `${gid} ${origin} ${boot}`;
+): string => `${historyId} ${origin} ${boot}`;
 
-export const spanOf = ({ gid, message }: GroupMessage): Span | undefined => {
+export const spanOf = ({ historyId, message }: GroupMessage): Span | undefined => {
   if (message.kind === 'Accept') {
     const { ballot, entries } = message;
     const [from, to] = [entries[0]?.instanceId ?? 0, entries.at(-1)?.instanceId ?? 0];
-    return { series: `${gid} ${ballot}`, from, to };
+    return { series: `${historyId} ${ballot}`, from, to };
   }
   if (message.kind !== 'SendNewValue') return undefined;
-  return { series: seriesOf(gid, message), from: seqOf(message.units[0]), to: seqOf(message.units.at(-1)) };
+  return {
+    series: seriesOf(historyId, message),
+    from: seqOf(message.units[0]),
+    to: seqOf(message.units.at(-1)),
+  };
 };
 
 /** Whether the span has the proposal that this answer of the leader reports as missing. */
-export const fillsGap = (span: Span | undefined, { gid, message }: GroupMessage): boolean =>
+export const fillsGap = (span: Span | undefined, { historyId, message }: GroupMessage): boolean =>
   message.kind === 'SendNewValueReply' &&
   message.verdict === 'gap' &&
-  span?.series === seriesOf(gid, message) &&
+  span?.series === seriesOf(historyId, message) &&
   span.from <= message.expected &&
   message.expected <= span.to;
 

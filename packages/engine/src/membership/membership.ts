@@ -311,8 +311,8 @@ export class GroupMembership implements Due, MemberProbeHost {
    */
   get awaitsAddition(): boolean {
     if (this.#isPlaced) return false;
-    const { gid, promised } = this.#group.view;
-    return gid === 0 && promised === 0;
+    const { historyId, promised } = this.#group.view;
+    return historyId === 0 && promised === 0;
   }
 
   /**
@@ -347,13 +347,14 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   receive(from: Identity, message: FactMessage): void {
     const { view, bootstrap, replica, leadership } = this.#group;
-    // Ignore a message from another incarnation of the group. Until this node knows the group's gid, compare with the
-    // gid with which the group is to be bootstrapped.
-    const gid = view.gid || bootstrap.gid;
-    if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
+    // Ignore a message from another incarnation of the group. Until this node knows the group's history id, compare
+    // with the history id with which the group is to be bootstrapped.
+    const historyId = view.historyId || bootstrap.historyId;
+    if (message.gid !== 0 && historyId !== 0 && message.gid !== historyId) return;
     this.#group.heardFrom(from.nodeId);
     if (message.kind === 'AskForFacts') {
-      // A peer that has the log, and so a gid, asks only members. So its question shows that this node has been added.
+      // A peer that has the log, and so a history id, asks only members. So its question shows that this node has been
+      // added.
       if (message.gid !== 0) this.#added();
       leadership.memberReach.askedBy(from.nodeId);
       return this.#tell(from.nodeId, message.version);
@@ -439,13 +440,13 @@ export class GroupMembership implements Due, MemberProbeHost {
   askHowFar(): readonly number[] {
     const { groupIdx, view } = this.#group;
     const configuration = this.current;
-    if (this.#ended || view.gid === 0) return [];
+    if (this.#ended || view.historyId === 0) return [];
     const asked = membersOf(configuration).filter((nodeId) => this.speaker(nodeId) !== undefined);
     for (const to of asked)
       this.#shared.sender.facts(to, {
         kind: 'AskForFacts',
         groupIdx,
-        gid: view.gid,
+        gid: view.historyId,
         version: configuration.version,
       });
     return asked;
@@ -511,7 +512,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const isRefusingVote =
       !view.votes && this.#shared.options.discover !== undefined && (isUnfit || this.#group.isUnderCheck);
     const executedUpTo = isRefusingVote ? 0 : executor.executedUpTo;
-    const { gid, leader } = view;
+    const { historyId, leader } = view;
     // A disk that is not bound reports only the instances that it has stored. The leader binds the disk for having
     // them, so a crash must not lose them (M9).
     const chosenUpTo = view.bound ? view.chosenUpTo : availableUpTo;
@@ -519,7 +520,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     return {
       kind: 'Facts',
       groupIdx,
-      gid,
+      gid: historyId,
       leader,
       chosenUpTo,
       executedUpTo,
@@ -596,12 +597,17 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   #ask(): void {
     if (this.#ended) return;
-    const { gid } = this.#group.view;
+    const { historyId } = this.#group.view;
     const { version } = this.current;
     const told = this.#probe.facts().configuration;
     const nodeIds = new Set([...membersOf(this.current), ...(told === undefined ? [] : membersOf(told))]);
     for (const to of this.#probe.ask([...nodeIds])) {
-      this.#shared.sender.facts(to, { kind: 'AskForFacts', groupIdx: this.#group.groupIdx, gid, version });
+      this.#shared.sender.facts(to, {
+        kind: 'AskForFacts',
+        groupIdx: this.#group.groupIdx,
+        gid: historyId,
+        version,
+      });
     }
     this.#nextRoundMs = this.nowMs() + this.#intervalMs;
   }

@@ -20,8 +20,8 @@ export interface GroupBootstrap {
    * its log.
    */
   readonly members: readonly Member[];
-  /** The gid to bootstrap the group with. If it is 0, a random gid is chosen. */
-  readonly gid: number;
+  /** The history id to bootstrap the group with. If it is 0, a random history id is chosen. */
+  readonly historyId: number;
   /**
    * The incarnation number, which counts the groups that were created under this index. It is 0 for an initial group.
    */
@@ -50,7 +50,7 @@ export const bootstrapOf = (
     role: version > 0 && member.nodeId === nodeId ? 'learner' : member.role,
     storageId: '',
   })),
-  gid,
+  historyId: gid,
   life,
   kind,
   ...(founders && { founders }),
@@ -59,8 +59,8 @@ export const bootstrapOf = (
 /** Identifies which incarnation of a group is stored on the disk. */
 export interface StoredIncarnation {
   readonly life: number;
-  /** The group's gid, or 0 if it is not bootstrapped yet, as far as the disk knows. */
-  readonly gid: number;
+  /** The group's history id, or 0 if it is not bootstrapped yet, as far as the disk knows. */
+  readonly historyId: number;
   readonly configuration: Configuration | undefined;
 }
 
@@ -68,7 +68,7 @@ export const storedIncarnation = ({ stored }: StoredReplica): StoredIncarnation 
   const bytes = stored?.meta.configuration;
   const concluded = bytes === undefined || bytes.length === 0 ? undefined : decodeConcluded(bytes);
   const configuration = concluded?.configuration;
-  return { life: configuration?.life ?? 0, gid: configuration?.gid ?? 0, configuration };
+  return { life: configuration?.life ?? 0, historyId: configuration?.gid ?? 0, configuration };
 };
 
 /**
@@ -85,8 +85,8 @@ export const bootstrappedCount = (ofGroup0: Configuration | undefined): number |
  */
 export const initialCount = (groupCount: number, stored: ReadonlyMap<number, StoredReplica>): number => {
   const bootstrapped = [...stored].filter(([, replica]) => {
-    const { life, gid } = storedIncarnation(replica);
-    return life === 0 && (gid !== 0 || replica.tail.length > 0);
+    const { life, historyId } = storedIncarnation(replica);
+    return life === 0 && (historyId !== 0 || replica.tail.length > 0);
   });
   return bootstrapped.reduce((count, [groupIdx]) => Math.max(count, groupIdx + 1), groupCount);
 };
@@ -100,10 +100,12 @@ export const isSameIncarnation = (
   disk: StoredIncarnation,
   { life, gid, formerGids = [] }: GroupEntry,
 ): boolean => {
-  if (disk.gid === 0 || gid === 0) return disk.life === life;
-  if (disk.gid === gid) return true;
+  if (disk.historyId === 0 || gid === 0) return disk.life === life;
+  if (disk.historyId === gid) return true;
   const { formerEras = [] } = disk.configuration ?? {};
-  return disk.life === life && (formerGids.includes(disk.gid) || formerEras.some((each) => each.gid === gid));
+  return (
+    disk.life === life && (formerGids.includes(disk.historyId) || formerEras.some((each) => each.gid === gid))
+  );
 };
 
 /** The members of the initial groups, as the options name them. */

@@ -52,7 +52,7 @@ const setUp = (minChosen = 1, availableUpTo = 5) => {
   const group = {
     groupIdx: 0,
     bootstrap: { life: 0 },
-    view: { gid: 7, minChosen },
+    view: { historyId: 7, minChosen },
     executor: { availableUpTo },
     members: [1, 2, 3].map(speaker),
     stop: (error: GaiosError) => told.push(['lost', error.message]),

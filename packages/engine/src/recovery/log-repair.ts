@@ -178,7 +178,7 @@ export class LogRepair {
 
   receive({ nodeId }: Identity, message: RowMessage): void {
     const { bootstrap, view } = this.#group;
-    if (this.#stopped || message.life !== bootstrap.life || message.gid !== view.gid) return;
+    if (this.#stopped || message.life !== bootstrap.life || message.gid !== view.historyId) return;
     if (message.kind === 'AskForRows') void this.#answer(nodeId, message);
     else void this.#take(nodeId, message);
   }
@@ -226,7 +226,7 @@ export class LogRepair {
       | Omit<RowMessageOf<'AskForRows'>, 'groupIdx' | 'life' | 'gid'>,
   ): void {
     const { groupIdx, bootstrap, view } = this.#group;
-    this.#shared.sender.rows(peer, { ...message, groupIdx, life: bootstrap.life, gid: view.gid });
+    this.#shared.sender.rows(peer, { ...message, groupIdx, life: bootstrap.life, gid: view.historyId });
   }
 
   // ---------------------------------------------------------------- for this node

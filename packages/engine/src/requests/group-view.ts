@@ -7,7 +7,7 @@ import type { WhyNoLeader } from './no-leader.ts';
 
 export interface GroupView {
   readonly groupIdx: number;
-  readonly view: Pick<ReplicaView, 'gid' | 'leader' | 'role'>;
+  readonly view: Pick<ReplicaView, 'historyId' | 'leader' | 'role'>;
   readonly executor: { readonly executedUpTo: number; readonly availableUpTo: number };
   readonly leadership: { readonly isKnown: boolean };
   readonly master: { isMet(target: true | number): boolean };

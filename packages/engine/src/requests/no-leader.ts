@@ -147,7 +147,7 @@ export class OtherVoters {
 
   hear(nodeId: number): void {
     if (this.#heard === undefined) return;
-    if (this.#replica.view.gid === 0) this.#heard.add(nodeId);
+    if (this.#replica.view.historyId === 0) this.#heard.add(nodeId);
     else this.#heard = undefined;
   }
 

@@ -25,7 +25,7 @@ let asked: number[];
 /** The number of pending reads at each call of `arrived`. */
 let arrivals: number[];
 let executor: { executedUpTo: number };
-let view: { gid: number; leader: number; role: 'leader' };
+let view: { historyId: number; leader: number; role: 'leader' };
 /** How many turns the reads have asked for. */
 let wakes: number;
 /** The index that the lease gives; 0: there is no lease. */
@@ -39,7 +39,7 @@ beforeEach(() => {
   wakes = 0;
   leased = 0;
   executor = { executedUpTo: 5 };
-  view = { gid: 7, leader: 1, role: 'leader' };
+  view = { historyId: 7, leader: 1, role: 'leader' };
   const group = {
     groupIdx: 0,
     view,
@@ -176,11 +176,11 @@ describe('bounded reads', () => {
 
 test('a session at instance 0 waits on a node that does not know the bootstrap of the group yet', async () => {
   executor.executedUpTo = 0;
-  view.gid = 0;
+  view.historyId = 0;
   const answer = read(session(7, 0, 0));
   await clock.advance(5);
   executor.executedUpTo = 1;
-  view.gid = 7;
+  view.historyId = 7;
   reads.executed(1);
   expect(await answer).toEqual({ instanceId: 1, result: 'state' });
 });

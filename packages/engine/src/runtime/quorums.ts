@@ -12,7 +12,7 @@ export const groupThatNeeds = (
   { node, groups, directory, peers }: Components,
   absent: number,
 ): number | undefined => {
-  const running = groups.all.filter(({ gid, isStopped }) => gid !== 0 && !isStopped);
+  const running = groups.all.filter(({ historyId, isStopped }) => historyId !== 0 && !isStopped);
   const indexes = new Set(running.map(({ groupIdx }) => groupIdx));
   if (!indexes.has(0)) return 0;
   const isUp = (nodeId: number): boolean =>

@@ -11,10 +11,10 @@ export type GroupAt = (groupIdx: number) => Pick<Group, 'bootstrap' | 'membershi
 export class ReportedVersions {
   readonly #groupAt: GroupAt;
   /**
-   * The last reported versions, by group index. They are kept for each incarnation (`life`) and gid, since versions
-   * begin anew in each incarnation, and may go back when a repair gives the group a new gid.
+   * The last reported versions, by group index. They are kept for each incarnation (`life`) and history id, since
+   * versions begin anew in each incarnation, and may go back when a repair gives the group a new history id.
    */
-  readonly #groups = new Map<number, { readonly life: number; readonly byGid: Map<number, number> }>();
+  readonly #groups = new Map<number, { readonly life: number; readonly byHistoryId: Map<number, number> }>();
 
   constructor(groupAt: GroupAt) {
     this.#groupAt = groupAt;
@@ -26,9 +26,9 @@ export class ReportedVersions {
     const { life } = group.bootstrap;
     const { gid } = group.membership.machine.configuration;
     let reported = this.#groups.get(groupIdx);
-    if (reported?.life !== life) this.#groups.set(groupIdx, (reported = { life, byGid: new Map() }));
-    if (version <= (reported.byGid.get(gid) ?? 0)) return false;
-    reported.byGid.set(gid, version);
+    if (reported?.life !== life) this.#groups.set(groupIdx, (reported = { life, byHistoryId: new Map() }));
+    if (version <= (reported.byHistoryId.get(gid) ?? 0)) return false;
+    reported.byHistoryId.set(gid, version);
     return true;
   }
 }

@@ -30,7 +30,7 @@ export const groupStatus = <Machines>(
     // A master holds the lease. Each check reads the computer's uptime, which is slow.
     holdsLease: master?.isMine === true || group.leadership.holdsLease(),
     leaseMs: group.leadership.leaseMs,
-    gid: view.gid,
+    gid: view.historyId,
     nowInstanceId: view.chosenUpTo + 1,
     chosenUpTo: view.chosenUpTo,
     executedUpTo: executor.executedUpTo,

@@ -24,8 +24,8 @@ import { share } from '../../../../test/support/share.ts';
 const MUTATED = share(25_000, 100_000);
 const bounds = { channel: 'consensus', frameBytesMax: 1 << 20, payloadBytesMax: 1 << 20 } as const;
 
-const payloadOf = ({ gid, message }: Letter): Uint8Array =>
-  encodePayload({ kind: 'messages', messages: [{ groupIdx: 0, gid, message }] });
+const payloadOf = ({ historyId, message }: Letter): Uint8Array =>
+  encodePayload({ kind: 'messages', messages: [{ groupIdx: 0, historyId, message }] });
 
 /** Records every message while three nodes bootstrap a group, elect, write, read, fail over and catch up. */
 const recordLetters = (): { lab: Lab; letters: Letter[] } => {
@@ -79,10 +79,10 @@ class Victim {
   }
 
   /** Receives a message. Returns what was thrown, and whether the state has changed. */
-  take(from: Letter['from'], message: Message, gid: number): { thrown: unknown; changed: boolean } {
+  take(from: Letter['from'], message: Message, historyId: number): { thrown: unknown; changed: boolean } {
     let thrown: unknown;
     try {
-      this.#replica.receive(from, message, gid);
+      this.#replica.receive(from, message, historyId);
       this.#replica.take();
     } catch (error) {
       thrown = error;
@@ -135,9 +135,9 @@ describe('hostile bytes', () => {
       try {
         const decoded = decodePayload(received.payload);
         if (decoded.kind !== 'messages') continue;
-        for (const { gid, message } of decoded.messages) {
+        for (const { historyId, message } of decoded.messages) {
           counts.decoded++;
-          const { thrown, changed } = victim.take(letter.from, message, gid);
+          const { thrown, changed } = victim.take(letter.from, message, historyId);
           if (thrown instanceof BrokenInvariant) counts.stopped++;
           else if (thrown !== undefined) throw new Error(`a ${message.kind} is too much`, { cause: thrown });
           if (changed || thrown !== undefined) victim.reset();
@@ -158,13 +158,13 @@ describe('hostile bytes', () => {
     const victim = new Victim(lab, 2);
     let refused = 0;
     const spoken = new Set(['Prepare', 'Accept', 'ProposerSendSuccess', 'Release', 'PrepareDryRun']);
-    for (const { from, gid, message } of letters.filter((letter) => letter.gid !== 0)) {
-      expect(victim.take(from, message, gid + 1)).toEqual({ thrown: undefined, changed: false });
+    for (const { from, historyId, message } of letters.filter((letter) => letter.historyId !== 0)) {
+      expect(victim.take(from, message, historyId + 1)).toEqual({ thrown: undefined, changed: false });
       refused++;
     }
-    for (const { from, gid, message } of letters.filter((letter) => spoken.has(letter.message.kind))) {
+    for (const { from, historyId, message } of letters.filter((letter) => spoken.has(letter.message.kind))) {
       const other = { nodeId: from.nodeId === 1 ? 3 : 1, storageId: from.storageId };
-      expect(victim.take(other, message, gid)).toEqual({ thrown: undefined, changed: false });
+      expect(victim.take(other, message, historyId)).toEqual({ thrown: undefined, changed: false });
       refused++;
     }
     expect(refused).toBeGreaterThan(50);
@@ -215,7 +215,7 @@ describe('a node', () => {
     const { letters } = recordLetters();
     for (const letter of letters) {
       const from = { nodeId: 77, storageId: 'f'.repeat(32), boot: 1 };
-      handlers.get(1)?.onMessage(from, payloadOf({ ...letter, gid: 0 }), 'consensus');
+      handlers.get(1)?.onMessage(from, payloadOf({ ...letter, historyId: 0 }), 'consensus');
     }
     await cluster.advance(50);
     expect(rejected).toHaveLength(letters.length);

@@ -110,7 +110,10 @@ interface Positioned {
   readonly position?: LogPosition | undefined;
 }
 
-/** Lets any replica answer a view once it has reached this position. One with another gid reads linearizably. gid 0 fits all. */
+/**
+ * Lets any replica answer a view once it has reached this position. One with another history id reads linearizably.
+ * history id 0 fits all.
+ */
 export interface Nearby extends LogPosition {
   /** As in `bounded(ms)`. Infinity: the state may be of any age. */
   readonly staleMs: number;

@@ -147,8 +147,10 @@ export class FixedStart {
 
   async #configurations(): Promise<Map<number, Configuration>> {
     const entries = (await this.#ports.storage.groups()).flatMap((stored) => {
-      const { gid, configuration } = storedIncarnation({ stored, tail: [] });
-      return gid === 0 || configuration === undefined ? [] : [[stored.groupIdx, configuration] as const];
+      const { historyId, configuration } = storedIncarnation({ stored, tail: [] });
+      return historyId === 0 || configuration === undefined
+        ? []
+        : [[stored.groupIdx, configuration] as const];
     });
     return new Map(entries);
   }

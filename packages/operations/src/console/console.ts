@@ -226,7 +226,7 @@ export class NodeConsole {
         printable,
       ),
       notices: notices.map(printable),
-      backups: summarizeBackups([backups], { hasLog: all.some(({ view }) => view.gid !== 0) }),
+      backups: summarizeBackups([backups], { hasLog: all.some(({ view }) => view.historyId !== 0) }),
       nodes,
       links,
       grid: gridOf(here),

@@ -75,7 +75,7 @@ export class SlotDisputes {
   #isDue(group: ServedGroup): boolean {
     if (group.view.configuration.formerEras === undefined) return false;
     const { directory, groups } = this.#context;
-    if (directory.entryOf(group.groupIdx)?.compared?.gid === group.gid) return false;
+    if (directory.entryOf(group.groupIdx)?.compared?.gid === group.historyId) return false;
     const first = groups.at(0);
     // No slot moves before an upgrade from 0.11.0 is finished, and such a node could not record a comparison.
     // On a new node, either group may be the first to catch up.
@@ -103,11 +103,11 @@ export class SlotDisputes {
     const confirm = async (
       group: ServedGroup,
     ): Promise<{ groupIdx: number; gid: number; table: SlotTable }> => {
-      const { groupIdx, gid } = group;
+      const { groupIdx, historyId } = group;
       const refusal = group.refusal(false);
       if (refusal !== undefined) throw refusal;
       await group.read(options);
-      return { groupIdx, gid, table: group.executor.slots };
+      return { groupIdx, gid: historyId, table: group.executor.slots };
     };
     const live = (await Promise.allSettled(due.map(confirm))).flatMap((each) =>
       each.status === 'fulfilled' ? each.value : [],

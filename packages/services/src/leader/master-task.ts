@@ -64,7 +64,7 @@ export class MasterTaskRunner {
 
   /** The incarnation of the group. Undefined until the replica is bootstrapped, because its options may name the wrong one. */
   get bootstrappedIncarnation(): number | undefined {
-    return this.#group.gid === 0 ? undefined : this.#group.bootstrap.life;
+    return this.#group.historyId === 0 ? undefined : this.#group.bootstrap.life;
   }
 
   review(): void {

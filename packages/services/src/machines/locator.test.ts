@@ -29,7 +29,7 @@ test('a group of other nodes is where the directory says, and is led by the node
 test('a replica knows better than the directory, unless it is still learning the group', () => {
   const bootstrap = { members: [member(9, 'learner')] };
   const members = [member(4), member(9)];
-  const group = { gid: 5, bootstrap, members, view: { bound: true, leader: 4 }, executor: {} };
+  const group = { historyId: 5, bootstrap, members, view: { bound: true, leader: 4 }, executor: {} };
   expect(locatorOf({ group }).locate(1)).toEqual({ nodeIds: [4, 9], leader: 4 });
   const learning = locatorOf({ group: { ...group, view: { bound: false, leader: 4 } } });
   expect([learning.serves(1), learning.locate(1)]).toEqual([false, { nodeIds: [2, 3, 1], leader: 0 }]);

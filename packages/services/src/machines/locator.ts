@@ -40,7 +40,7 @@ export class Locator {
     if (group.view.bound) return !isOutdatedLearner(group);
     // Calls wait at an initial voter until the group is bootstrapped.
     const own = group.bootstrap.members.find((member) => member.nodeId === nodeId);
-    return group.gid === 0 && own?.role === 'voter';
+    return group.historyId === 0 && own?.role === 'voter';
   }
 
   locate(groupIdx: number): Location {

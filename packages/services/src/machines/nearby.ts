@@ -19,9 +19,9 @@ export const withPosition = <Answer>(
 ): Promise<Answer> =>
   SHOWING.has(kind)
     ? answer.then((shown) => {
-        const { gid, executor } = group;
-        if (gid === 0 || 'position' in (shown as Reply)) return shown;
-        return { ...shown, position: { gid, instanceId: executor.reachedBy(smId) } };
+        const { historyId, executor } = group;
+        if (historyId === 0 || 'position' in (shown as Reply)) return shown;
+        return { ...shown, position: { gid: historyId, instanceId: executor.reachedBy(smId) } };
       })
     : answer;
 
@@ -34,12 +34,12 @@ export const readNearby = async (
   if (!Number.isSafeInteger(instanceId) || instanceId < 0 || !(staleMs >= 0))
     throw invalid('the position or the bound of the read is invalid');
   const { groupIdx, executor } = group;
-  if (group.gid === 0 || (gid !== 0 && gid !== group.gid)) return left;
+  if (group.historyId === 0 || (gid !== 0 && gid !== group.historyId)) return left;
   if (executor.executedUpTo < instanceId) {
     const refusal = group.refusal(false);
     if (refusal !== undefined) throw refusal;
     const { timeoutMs, signal } = left();
-    const consistency = session(group.gid, groupIdx, instanceId);
+    const consistency = session(group.historyId, groupIdx, instanceId);
     await group
       .read({ consistency, timeoutMs: Math.min(timeoutMs, CATCH_UP_MS), signal })
       .catch((error: GaiosError) => {

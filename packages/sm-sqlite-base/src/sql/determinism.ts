@@ -39,8 +39,8 @@ export class SqlFunctions {
     database.function('total_changes', options, () => {
       throw notDeterministic('total_changes');
     });
-    database.function('random', options, () => this.#draw('random', 8).readBigInt64BE());
-    database.function('randomblob', options, (count) => this.#draw('randomblob', Number(count)));
+    database.function('random', options, () => this.#randomBytes('random', 8).readBigInt64BE());
+    database.function('randomblob', options, (count) => this.#randomBytes('randomblob', Number(count)));
     for (const [keyword, name] of Object.entries(KEYWORDS))
       database.function(keyword, options, () => this.#plain.call(name, [timeOf(this.#use(keyword))]));
     for (const name of DATES)
@@ -73,7 +73,7 @@ export class SqlFunctions {
     return (this.used = this.#source);
   }
 
-  #draw(name: string, count: number): Buffer {
+  #randomBytes(name: string, count: number): Buffer {
     this.#stream ??= this.#use(name).random();
     if (count > RANDOM_BYTES_MAX)
       throw new GaiosError('INVALID_ARGUMENT', `randomblob gives at most ${RANDOM_BYTES_MAX} bytes`);

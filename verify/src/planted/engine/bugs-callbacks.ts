@@ -27,7 +27,7 @@ export const callbackBugs = {
   'returning-group-repeats-versions': by(
     'a group that returns to a node reports its old masters and members again',
     engine('runtime/reported-versions'),
-    'reported.byGid.set(gid, version);',
+    'reported.byHistoryId.set(gid, version);',
     '',
   ),
   'task-outlives-its-group': {

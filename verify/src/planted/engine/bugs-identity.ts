@@ -49,7 +49,7 @@ export const identityBugs = {
     'wiped initial voters',
     'empty nodes bootstrap a cluster, although a member of theirs has dialled them',
     engine('group/group'),
-    'if (gid === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isBootstrappedElsewhere) return;',
+    'if (historyId === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isBootstrappedElsewhere) return;',
     '',
   ),
   'existing-cluster-forgotten': by(

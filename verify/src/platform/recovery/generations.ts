@@ -42,7 +42,7 @@ export class Generations {
   readonly meetMs: number;
   readonly #platform: Observed;
   readonly #contacts: Contacts;
-  readonly #byGid = new Map<number, Generation>();
+  readonly #byHistoryId = new Map<number, Generation>();
   /** The replicas that were shut out, and then left their log, each with its last entry. */
   readonly #dropped: { readonly name: string; readonly volume: Volume; readonly entry: string }[] = [];
 
@@ -55,22 +55,32 @@ export class Generations {
 
   /** Whether two generations of group 0 run, of which neither can know that it should stop. */
   get isSplit(): boolean {
-    const gids = this.#platform.programs.flatMap(({ node, volume }) => (node && volume.gidOf(0)) ?? []);
-    const running = gids.flatMap((gid) => this.#byGid.get(gid) ?? []);
+    const historyIds = this.#platform.programs.flatMap(
+      ({ node, volume }) => (node && volume.historyIdOf(0)) ?? [],
+    );
+    const running = historyIds.flatMap((historyId) => this.#byHistoryId.get(historyId) ?? []);
     return running.some((a) => running.some((b) => a !== b && this.#mayBothServe(a, b)));
   }
 
-  servedMs(gid: number): number {
-    return this.#byGid.get(gid)?.servedMs ?? -Infinity;
+  servedMs(historyId: number): number {
+    return this.#byHistoryId.get(historyId)?.servedMs ?? -Infinity;
   }
 
   concluded(program: Program, groupIdx: number, now: Configuration): void {
-    const known = this.#byGid.get(now.gid);
+    const known = this.#byHistoryId.get(now.gid);
     if (known !== undefined) return void (now.version > known.now.version && (known.now = now));
-    const former = this.#byGid.get(now.formerEras?.at(-1)?.gid ?? 0);
+    const former = this.#byHistoryId.get(now.formerEras?.at(-1)?.gid ?? 0);
     const shutOut = former ? disksOf(former.now).filter((each) => !disksOf(now).includes(each)) : [];
     const times = { servedMs: -Infinity, servesSinceMs: -Infinity };
-    this.#byGid.set(now.gid, { groupIdx, first: now, now, shutOut, voters: [], wasWhole: false, ...times });
+    this.#byHistoryId.set(now.gid, {
+      groupIdx,
+      first: now,
+      now,
+      shutOut,
+      voters: [],
+      wasWhole: false,
+      ...times,
+    });
     if (former === undefined) return;
     const { site } = this.#platform;
     site.touch(`${program.name} applies a repair of group ${groupIdx}`);
@@ -88,10 +98,12 @@ export class Generations {
 
   /** A node is about to delete the log of a group. */
   drops({ name, volume }: Program, groupIdx: number): void {
-    const own = this.#byGid.get(volume.gidOf(groupIdx) ?? 0);
+    const own = this.#byHistoryId.get(volume.historyIdOf(groupIdx) ?? 0);
     const { storageId } = volume.disk;
     if (own === undefined || !disksOf(own.now).includes(storageId)) return;
-    if (![...this.#byGid.values()].some((each) => follows(each, own) && each.shutOut.includes(storageId)))
+    if (
+      ![...this.#byHistoryId.values()].some((each) => follows(each, own) && each.shutOut.includes(storageId))
+    )
       return;
     const entry = volume.disk
       .peek(groupIdx)
@@ -108,14 +120,14 @@ export class Generations {
   }
 
   /** A generation has acknowledged a write on this pod. */
-  served(gid: number, name: string, beganMs: number): void {
+  served(historyId: number, name: string, beganMs: number): void {
     const { site } = this.#platform;
-    const own = this.#byGid.get(gid);
+    const own = this.#byHistoryId.get(historyId);
     if (own === undefined) return;
     if (own.servesSinceMs < site.disturbedMs) own.servesSinceMs = site.nowMs;
     own.servedMs = Math.max(own.servedMs, beganMs);
     this.#notePrevailing(own);
-    for (const other of this.#byGid.values()) {
+    for (const other of this.#byHistoryId.values()) {
       if (other === own || other.groupIdx !== own.groupIdx || this.#platform.history.clusters.size > 1)
         continue;
       const sinceMs = Math.max(own.servesSinceMs, other.servesSinceMs);
@@ -150,10 +162,12 @@ export class Generations {
   #noteWhole(): void {
     const { site, programs } = this.#platform;
     const isMeeting = site.nowMs <= site.disturbedMs + this.meetMs / 2;
-    for (const [gid, generation] of this.#byGid) {
+    for (const [historyId, generation] of this.#byHistoryId) {
       if (generation.groupIdx !== 0) continue;
       const isUp = (storageId: string): boolean =>
-        programs.some(({ volume }) => volume.disk.storageId === storageId && volume.gidOf(0) === gid);
+        programs.some(
+          ({ volume }) => volume.disk.storageId === storageId && volume.historyIdOf(0) === historyId,
+        );
       if (isMeeting) generation.voters = votersIn(generation.now.members).map(({ storageId }) => storageId);
       const isWhole = generation.voters.length > 0 && generation.voters.every(isUp);
       generation.wasWhole = isWhole || (generation.wasWhole && !isMeeting);

@@ -141,7 +141,7 @@ const shutOutPods = ({ pods, history }: Platform): Pod[] => {
   const mayFollow = ({ hasPendingRepair, disk }: Volume): boolean =>
     hasPendingRepair && members.some(({ storageId }) => storageId === disk.storageId);
   return pods.filter(
-    ({ volume }) => (volume.gidOf(0) ?? gid) !== gid && !mayFollow(volume) && volume.loss === undefined,
+    ({ volume }) => (volume.historyIdOf(0) ?? gid) !== gid && !mayFollow(volume) && volume.loss === undefined,
   );
 };
 
@@ -151,7 +151,7 @@ const hasCopy = ({ programs, history, withoutCopy }: Platform, groupIdx: number)
   return programs.some(
     ({ volume }) =>
       volume.hasServed &&
-      volume.gidOf(groupIdx) !== undefined &&
+      volume.historyIdOf(groupIdx) !== undefined &&
       (!withoutCopy.includes(groupIdx) || members.some((member) => history.volumeOf(member) === volume)),
   );
 };

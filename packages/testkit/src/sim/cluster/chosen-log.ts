@@ -56,7 +56,7 @@ export class ChosenLog {
   }
 
   /** The incarnation of the group; 0 if it is not bootstrapped. */
-  get gid(): number {
+  get historyId(): number {
     return this.configurations[1]?.gid ?? 0;
   }
 

@@ -307,7 +307,7 @@ export class Clients {
 
   #levelOf({ groupIdx, index: id }: PlannedOperation, { consistency }: Read): Asked {
     const { watcher } = this.#parts;
-    const gid = watcher.logs[groupIdx]?.gid ?? 0;
+    const historyId = watcher.logs[groupIdx]?.historyId ?? 0;
     const check = { id, groupIdx, calledMs: watcher.nowMs, boundMs: 0, sawUpTo: 0, isForeign: false };
     // A user whose clocks exceed their bound does not ask for leases.
     if (consistency === 'lease' && !watcher.leases) consistency = 'linearizable';
@@ -317,12 +317,12 @@ export class Clients {
       return { consistency: bounded(ms), check: { ...check, level: 'bounded', boundMs: ms } };
     }
     // Before a group is bootstrapped, there are no sessions of it.
-    if (gid === 0) return { consistency: 'local', check: { ...check, level: 'local' } };
+    if (historyId === 0) return { consistency: 'local', check: { ...check, level: 'local' } };
     const isForeign = consistency.of === 'foreign';
     const sawUpTo =
       (this.#sessions.get(sessionOf(groupIdx, id)) ?? 0) + (consistency.of === 'ahead' ? AHEAD : 0);
     return {
-      consistency: session(isForeign ? gid + 1 : gid, groupIdx, sawUpTo),
+      consistency: session(isForeign ? historyId + 1 : historyId, groupIdx, sawUpTo),
       check: { ...check, level: 'session', sawUpTo, isForeign },
     };
   }

@@ -2,7 +2,7 @@
 
 import { decodePayload, encodePayload, type PeerPayload } from '@gaios/proto';
 
-type Moved = <T extends { readonly groupIdx: number; readonly gid: number }>(all: readonly T[]) => T[];
+type Moved = <T extends { readonly groupIdx: number; readonly historyId: number }>(all: readonly T[]) => T[];
 
 /**
  * Returns the messages of a payload as if they belonged to the next group. With a single group, they name another
@@ -16,11 +16,11 @@ export const misroute = (
 ): Uint8Array | undefined => {
   const moved: Moved = (all) =>
     all
-      .filter(({ gid }) => gid !== 0)
+      .filter(({ historyId }) => historyId !== 0)
       .map((each) => ({
         ...each,
         groupIdx: (each.groupIdx + 1) % groupCount,
-        gid: groupCount === 1 ? each.gid + 1 : each.gid,
+        historyId: groupCount === 1 ? each.historyId + 1 : each.historyId,
       }))
       .filter(({ groupIdx }) => isBootstrapped(groupIdx));
   const misrouted = movedBy(moved, decodePayload(payload));

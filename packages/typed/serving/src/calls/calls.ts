@@ -76,7 +76,7 @@ const start = (
   );
   const isNext =
     sequence === undefined ||
-    (sequence.session.gid === machine.group.gid && !order.mustWait(request, sequence));
+    (sequence.session.gid === machine.group.historyId && !order.mustWait(request, sequence));
   const reply =
     !isThenable(admitted) && isNext
       ? propose(machine, request, admitted, options)
@@ -346,7 +346,7 @@ const proposeInTurn = async (
   let reply: Promise<Reply>;
   try {
     const [admitted] = await awaitChecks(machine, Promise.all([pending, turn?.ready]), left);
-    if (sequence !== undefined && sequence.session.gid !== machine.group.gid)
+    if (sequence !== undefined && sequence.session.gid !== machine.group.historyId)
       await confirmSession(machine, sequence.session, left());
     reply = propose(machine, request, admitted, left());
   } catch (error) {
@@ -357,14 +357,17 @@ const proposeInTurn = async (
   return reply;
 };
 
-/** The gids may differ only because this node lags. So it passes a read barrier before it rejects the session. */
+/**
+ * The history ids may differ only because this node lags. So it passes a read barrier before it rejects the session.
+ */
 const confirmSession = async (
   machine: MachineEndpoint,
   { gid }: SessionId,
   options: AttemptOptions,
 ): Promise<void> => {
   await machine.read(options);
-  if (gid !== machine.group.gid) throw new GaiosError('FOREIGN_SESSION', undefined, { facts: machine.facts });
+  if (gid !== machine.group.historyId)
+    throw new GaiosError('FOREIGN_SESSION', undefined, { facts: machine.facts });
 };
 
 const queryOf = (

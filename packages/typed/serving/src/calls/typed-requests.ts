@@ -71,7 +71,7 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
   open: async (machine, { owner }, options) => {
     const { value } = await submit(machine, { kind: 'open', owner }, options);
     const isWide = decodeEntry(value)?.version !== undefined;
-    return { gid: machine.group.gid, id: nonceOf(value), ...(isWide && { isWide }) };
+    return { gid: machine.group.historyId, id: nonceOf(value), ...(isWide && { isWide }) };
   },
 
   close: async (machine, { session, owner }, options) => {

@@ -111,7 +111,7 @@ export class LiveViews implements LiveSource<LiveView>, Due {
     const kept = this.#results.find(keys);
     const isSeen = kept?.tag === after.seen;
     const carried = after.epoch === epoch ? Math.min(after.floor, changes) : changes;
-    const query = { name, argument, caller, version, gid: machine.group.gid, isLive: true };
+    const query = { name, argument, caller, version, gid: machine.group.historyId, isLive: true };
     const poll = this.#watches.add(
       {
         key: keys.own,

@@ -277,8 +277,8 @@ export class LocalMachine implements CalledMachine {
    * @throws GaiosError NOT_A_MEMBER
    */
   checkBound(): void {
-    const { gid, view, groupIdx, membership } = this.group;
-    if ((gid !== 0 && !view.bound) || membership.hasLeft)
+    const { historyId, view, groupIdx, membership } = this.group;
+    if ((historyId !== 0 && !view.bound) || membership.hasLeft)
       throw new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } });
   }
 

@@ -50,7 +50,7 @@ export class MessageInbox {
     // The backups of Gaios 0.11.0 and earlier paused the deliveries, so a state from such a backup begins with a pause.
     for (const { id } of replica.read(group.groupIdx, pausesIn))
       await machine.submit(
-        { kind: 'pause', id, gid: group.gid, forMs: 0 },
+        { kind: 'pause', id, gid: group.historyId, forMs: 0 },
         { waitForRoom: true, ...options },
       );
     // The log refuses a name that it has not recorded. One that is on its way to all voters is worth the wait.

@@ -21,7 +21,7 @@ import { isSame, handlerIdOf, type StuckHandler } from './ledger.ts';
 import type { Answer, Question } from './member.ts';
 
 export interface CommandParts {
-  readonly group: Pick<ServedGroup, 'groupIdx' | 'gid' | 'members'> & {
+  readonly group: Pick<ServedGroup, 'groupIdx' | 'historyId' | 'members'> & {
     readonly view: Pick<ServedGroup['view'], 'configuration'>;
   };
   readonly nodeId: number;
@@ -143,7 +143,7 @@ export class SkipCommand {
 
   /** Why somebody may have heard the outcome of the handler. */
   #risks({ instanceId }: HandlerId, { answers, missing }: Round): string[] {
-    const { gid, view } = this.#parts.group;
+    const { historyId, view } = this.#parts.group;
     const { configuration } = view;
     const risks = [...missing].map(([nodeId, reason]) => `node ${nodeId} cannot be asked: ${reason}`);
     for (const [nodeId, { standing }] of answers) {
@@ -153,7 +153,7 @@ export class SkipCommand {
         risks.push(`node ${nodeId} has got past the handler, but cannot give its state to the others`);
     }
     const differs = (answer: Answer): boolean =>
-      answer.gid !== gid || answer.version !== configuration.version;
+      answer.gid !== historyId || answer.version !== configuration.version;
     if (configuration.version > instanceId || [...answers.values()].some(differs))
       risks.push('the members have changed, and a former member may have finished the handler');
     return risks;
@@ -198,7 +198,7 @@ export class SkipCommand {
     const refusesFrom = suspect.overflow?.handlers ?? suspect.handler + 1;
     return {
       ...handlerIdOf(suspect),
-      gid: this.#parts.group.gid,
+      gid: this.#parts.group.historyId,
       ...(this.#choices.refuse === true && { refusesFrom }),
     };
   }

@@ -77,13 +77,13 @@ export class SkipAcceptor {
 
   /** Resolves when all that the answer says is durable. */
   async answer(question: Question): Promise<Answer> {
-    const { gid, view, members } = this.#group;
+    const { historyId, view, members } = this.#group;
     const [handlerId] = question.places;
     const standing = handlerId === undefined ? 'unsure' : this.#progressAt(handlerId);
     const agrees = (standing === 'before' || standing === 'unsure') && this.#act(question);
     const answer = {
       storageId: this.#filter.machine.shared.self.storageId,
-      gid,
+      gid: historyId,
       version: view.configuration.version,
       nodeIds: members.map(({ nodeId }) => nodeId),
       givenUp: this.#filter.givenUp,

@@ -194,7 +194,7 @@ export class SkipCoordinator implements Due {
     if (machine === undefined || machine.group.executor.isRestoring) return;
     const { group } = machine;
     const isApplied =
-      group.gid !== gid ||
+      group.historyId !== gid ||
       machine.peek((replica) => replica.read(groupIdx, (store) => hasApplied(store, skip)));
     if (isApplied === undefined) return;
     this.#checked.add(skip);

@@ -334,7 +334,7 @@ export const machineBugs = {
     change: [
       {
         file: serving('calls/watchers/feed'),
-        find: 'gid !== group.gid || groupIdx',
+        find: 'gid !== group.historyId || groupIdx',
         replace: 'gid === 0 || groupIdx',
       },
     ],

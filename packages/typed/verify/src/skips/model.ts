@@ -47,7 +47,7 @@ export interface SkipReport {
 }
 
 const NODE_IDS = [1, 2, 3];
-const GID = 1;
+const HISTORY_ID = 1;
 const BEFORE = { instanceId: 5, batchIndex: 0 };
 const AFTER = { instanceId: 6, batchIndex: 0 };
 const PLACE = {
@@ -60,7 +60,7 @@ const PLACE = {
   name: 'spin',
 } as const;
 const CONFIGURATION: Configuration = {
-  gid: GID,
+  gid: HISTORY_ID,
   version: 1,
   members: NODE_IDS.map((nodeId) => ({ nodeId, address: '', role: 'voter', storageId: 'bound' })),
 };
@@ -85,7 +85,7 @@ const answerOf = ({ ledger, hasExecuted }: Voter, agrees: boolean): Answer => {
   const standing = hasExecuted ? 'finished' : isSure ? 'before' : 'unsure';
   return {
     storageId,
-    gid: GID,
+    gid: HISTORY_ID,
     version: 1,
     nodeIds: NODE_IDS,
     givenUp,
@@ -119,10 +119,10 @@ const pendingAfter = async (nodeId: number, { flag }: SkipScenario, heard: Heard
     pending.questions.push({ index, to, question });
     return never;
   };
-  const view = { gid: GID, configuration: CONFIGURATION };
+  const view = { historyId: HISTORY_ID, configuration: CONFIGURATION };
   const command = new SkipCommand(
     {
-      group: { groupIdx: 0, gid: GID, members: CONFIGURATION.members, view },
+      group: { groupIdx: 0, historyId: HISTORY_ID, members: CONFIGURATION.members, view },
       nodeId,
       smId: PLACE.smId,
       ask,

@@ -92,9 +92,9 @@ export const eventsOfFeed = async (
 
 const presentPage = (machine: LocalMachine): EventPage => {
   machine.check();
-  const { groupIdx, gid } = machine.group;
+  const { groupIdx, historyId } = machine.group;
   const number = machine.replica.header(groupIdx).eventsEmitted;
-  return { events: [], cursor: formatCursor({ ...machine.facts, gid, number }) };
+  return { events: [], cursor: formatCursor({ ...machine.facts, gid: historyId, number }) };
 };
 
 const pageAfter = async (
@@ -132,7 +132,7 @@ const lookUp = (machine: LocalMachine, source: Source, { gid, groupIdx, smId, nu
   machine.check();
   machine.checkBound();
   const { group, replica } = machine;
-  if (gid !== group.gid || groupIdx !== group.groupIdx || smId !== replica.smId) return 'foreign';
+  if (gid !== group.historyId || groupIdx !== group.groupIdx || smId !== replica.smId) return 'foreign';
   return source.after(number);
 };
 

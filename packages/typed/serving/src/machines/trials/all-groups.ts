@@ -66,7 +66,7 @@ export class AllGroups {
     const voters = [
       ...all.filter(({ role }) => role === 'voter').map(({ nodeId }) => nodeId),
       // An empty replica has its configuration from the options, which may name nodes that are gone.
-      ...running.flatMap(({ gid, view }) => (gid === 0 ? [] : votersOf(view.configuration))),
+      ...running.flatMap(({ historyId, view }) => (historyId === 0 ? [] : votersOf(view.configuration))),
     ];
     const members = sorted([...voters, ...all.map(({ nodeId }) => nodeId)]);
     const absent = absentLearners(this.#context, members, () => voters);

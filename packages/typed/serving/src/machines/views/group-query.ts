@@ -1,4 +1,7 @@
-/** The query of a view. Its `gid` is read when it runs, since a node that has just joined does not know the gid before. */
+/**
+ * The query of a view. Its `gid` is read when it runs, since a node that has just joined does not know the history id
+ * before.
+ */
 
 import type { ViewQuery } from '@gaios/machine';
 
@@ -10,10 +13,10 @@ export class GroupQuery implements ViewQuery {
   readonly version: number;
   readonly isLive: boolean;
   readonly around: ViewQuery['around'];
-  readonly #group: { readonly gid: number };
+  readonly #group: { readonly historyId: number };
 
   constructor(
-    group: { readonly gid: number },
+    group: { readonly historyId: number },
     { name, argument, caller, version, isLive = false }: Omit<ViewQuery, 'gid'>,
     around?: ViewQuery['around'],
   ) {
@@ -27,6 +30,6 @@ export class GroupQuery implements ViewQuery {
   }
 
   get gid(): number {
-    return this.#group.gid;
+    return this.#group.historyId;
   }
 }
