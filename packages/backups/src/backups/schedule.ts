@@ -38,7 +38,7 @@ export interface ScheduleParts {
   readonly keyChange?: KeyChange | undefined;
   /** Aborted when the node closes. */
   readonly signal: AbortSignal;
-  /** The history id and the members of group 0. Undefined while this node is no working member, or is still starting. */
+  /** The history id and members of group 0. Undefined while this node is no working member, or is still starting. */
   readonly cluster: () => { readonly historyId: number; readonly nodeIds: readonly number[] } | undefined;
   /** Whether `isBackingUp` holds on a peer that answers. Never rejects. */
   readonly isPeerBackingUp: () => Promise<boolean>;
