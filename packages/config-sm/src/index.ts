@@ -12,7 +12,7 @@ export type {
 export { MembershipChanger } from './changer.ts';
 export type { CoreRules } from './core-rules.ts';
 export {
-  areHistoryIds,
+  areGids,
   decodeCommand,
   encodeCommand,
   GROUP_IDX_MAX,

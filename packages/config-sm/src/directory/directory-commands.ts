@@ -151,7 +151,7 @@ const checks: Checks = {
     indexProblem(command) ??
     historyIdProblem(command, 0) ??
     (isCount(command['version']) ? undefined : 'a version is an integer') ??
-    (areHistoryIds(command['formerGids']) ? undefined : 'former gids are integers'),
+    (areGids(command['formerGids']) ? undefined : 'former gids are integers'),
 };
 
 /** Describes what is wrong with a command, or returns undefined if it is valid. It does not check the members. */
@@ -211,5 +211,5 @@ export const isComparison = (value: unknown): boolean =>
   value['disputed'].every((each) => Array.isArray(each) && each.length === 2 && each.every(isCount));
 
 /** Whether the value is a list of history ids, or undefined. */
-export const areHistoryIds = (gids: unknown): boolean =>
+export const areGids = (gids: unknown): boolean =>
   gids === undefined || (Array.isArray(gids) && gids.every(isCount));

@@ -8,7 +8,7 @@ import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import type { Speaker } from '@gaios/core';
 import { isCount } from '@gaios/sm-base/internal';
 import {
-  areHistoryIds,
+  areGids,
   areSpeakers,
   isComparison,
   problemOf,
@@ -301,7 +301,7 @@ const STATES: ReadonlySet<unknown> = new Set<GroupState>(['live', 'draining', 'd
 const isEntry = (entry: unknown): entry is GroupEntry => {
   if (!isRecord(entry)) return false;
   const { groupIdx, gid, life, state, version, members, kind, drained = [], formerGids, compared } = entry;
-  if (!areHistoryIds(formerGids) || (compared !== undefined && !isComparison(compared))) return false;
+  if (!areGids(formerGids) || (compared !== undefined && !isComparison(compared))) return false;
   if (!Array.isArray(drained) || !drained.every(isCount)) return false;
   if (![groupIdx, gid, life, version].every(isCount) || !STATES.has(state) || typeof kind !== 'string') {
     return false;
