@@ -24,7 +24,7 @@ export class DevProject {
     mkdirSync(join(this.folder, 'node_modules/@gaios'), { recursive: true });
     for (const [name, from] of [
       ['gaios', 'node'],
-      ['@gaios/sm-sqlite', 'sm-sqlite'],
+      ['@gaios/sm-sqlite', 'typed/sm-sqlite'],
     ])
       symlinkSync(
         fileURLToPath(new URL(`../../../${from}`, import.meta.url)),

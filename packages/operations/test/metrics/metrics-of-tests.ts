@@ -82,6 +82,6 @@ export const metricsOf = {
   overload: ['gaios_overload_refusals_total'],
   // Only a class with `exportSlot` moves, so packages/services/test/slots/copies.long.test.ts reads this one.
   slots: ['gaios_slot_move_seconds'],
-  // Only a restore stops a channel, so packages/backups/test/backups/messages.long.test.ts reads this one.
+  // Only a restore stops a channel, so packages/typed/serving/test/machines/message-backups.long.test.ts reads it.
   restore: ['gaios_machine_channels_stopped'],
 } satisfies Record<string, MetricName[]>;
