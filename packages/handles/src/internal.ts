@@ -67,7 +67,7 @@ export type {
   Urgency,
   ViewOptions,
 } from './types.ts';
-export { smIdOf } from './protocol/classes.ts';
+export { smIdOf, staticNameOf } from './protocol/classes.ts';
 export type {
   HandlerFailures,
   MachineStatus,

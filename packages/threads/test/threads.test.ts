@@ -215,8 +215,8 @@ test('databases on threads are compared only if they have had equally many migra
       apply() {}
     })({ directory: join(root, 'never opened') });
     const shape = { smId: 1, methods: [], version: 1, traits: traitsOf(machine) };
-    const parts = { typedMachines: { replicaOf: () => undefined } };
-    return new HashedMachine(new ThreadMachine({ shape } as never), parts as never).scheme;
+    return new HashedMachine(new ThreadMachine({ shape } as never), { groupIdx: 0, onFailure: () => {} })
+      .scheme;
   };
   expect(schemeOf('a table')).toBe(schemeOf('a table'));
   expect(schemeOf('a table')).not.toBe(schemeOf('a table', 'an index'));

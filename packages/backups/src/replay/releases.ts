@@ -1,10 +1,9 @@
-/** The machines of the releases in a log or a backup. Only a module with `built` or `load` ever runs their code, through `typed`. */
+/** The releases in a log or a backup. Only a module with `built` or `load` ever runs their code, through `typed`. */
 
-import type { StateMachine } from '@gaios/sm-base';
 import { OfflineState } from '@gaios/engine/internal';
-import { ReleaseRegistry } from '@gaios/services/internal';
+import { ReleaseRegistry, type KeptRelease } from '@gaios/services/internal';
 import { isDamage } from './group-log.ts';
-import type { ReplayModule, ReleasedOptions } from './module.ts';
+import type { ReplayModule } from './module.ts';
 import type { LogSource } from './source.ts';
 
 /**
@@ -12,16 +11,14 @@ import type { LogSource } from './source.ts';
  */
 const registries = new WeakMap<LogSource, Promise<ReleaseRegistry>>();
 
-/** Makes the released machines as a node does. */
-export const releasedMachines = async (
+/** Resolves with the releases that the registry keeps, or with none if the module cannot run them. */
+export const keptReleases = async (
   source: LogSource,
   module: ReplayModule,
-  options: ReleasedOptions,
-): Promise<StateMachine[]> => {
+): Promise<readonly KeptRelease[]> => {
   if (module.typed === undefined || (module.built ?? module.load) === undefined) return [];
   if (!registries.has(source)) registries.set(source, registryOf(source));
-  const { kept } = await registries.get(source)!;
-  return module.typed.releasedMachines(kept, module, options);
+  return (await registries.get(source)!).kept;
 };
 
 /**

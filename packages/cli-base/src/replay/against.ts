@@ -176,10 +176,8 @@ const findMachine = async (
 ): Promise<number | undefined> => {
   const made = await makeMachines(source, log, module);
   try {
-    const isThere = made.machines
-      .users()
-      .some((each) => wanted === undefined || isNamed(module.typed, each, wanted));
-    return isThere || isRequired ? chooseMachine(module.typed, made.machines, wanted).smId : undefined;
+    const isThere = made.machines.users().some((each) => wanted === undefined || isNamed(each, wanted));
+    return isThere || isRequired ? chooseMachine(made.machines, wanted).smId : undefined;
   } finally {
     await made.close();
   }

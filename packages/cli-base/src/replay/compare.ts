@@ -18,7 +18,7 @@ import {
 } from '@gaios/backups/restore/internal';
 import { stateAsBefore, stateOf } from '../log/inspect.ts';
 import type { Probe } from '../log/probe.ts';
-import { plugged, typedOf } from '../plugin.ts';
+import { typedOf } from '../plugin.ts';
 import { isMigrated } from './migration.ts';
 import type { Compared, CompareOptions, Difference, Pair } from './types.ts';
 
@@ -56,7 +56,7 @@ const replayBoth = (options: CompareOptions, isDue: IsDue): Promise<Compared> =>
 /** The other version may have renamed the class that `--machine` names. */
 const secondOptions = (options: ReplayOptions, { machines }: Replay): ReplayOptions => ({
   ...options,
-  machine: options.machine && String(chooseMachine(plugged.hooks?.replay, machines, options.machine).smId),
+  machine: options.machine && String(chooseMachine(machines, options.machine).smId),
   warn: () => {},
 });
 
@@ -77,10 +77,8 @@ class Comparison {
     this.#replays = replays;
     const [{ machines }, other] = replays;
     const isOne = options.machine !== undefined || options.probe !== undefined;
-    const chosen = isOne
-      ? [chooseMachine(plugged.hooks?.replay, machines, options.machine)]
-      : machines.users();
-    if (isOne) chooseMachine(plugged.hooks?.replay, other.machines, String(chosen[0]?.smId));
+    const chosen = isOne ? [chooseMachine(machines, options.machine)] : machines.users();
+    if (isOne) chooseMachine(other.machines, String(chosen[0]?.smId));
     // A machine that only one version has is refused at its first command.
     const inBoth = chosen.map(({ smId }) => smId).filter((smId) => other.machines.get(smId) !== undefined);
     // Both would run the code that the log has.

@@ -2,13 +2,13 @@
 
 import { createHash } from 'node:crypto';
 import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gaios/sm-base';
-import { versionOf } from '@gaios/sm-base/internal';
+import { typedReplicaOf, versionOf } from '@gaios/sm-base/internal';
 import { isOnThread, traitsOf } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
 import { CONTEXT, FORM, NUMBERS, PROPOSED_BY, RESULTS } from './bytes/aspects.ts';
 import { ResultHash } from './bytes/result-hash.ts';
 import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
-import type { TypedMachine, TypedMachines } from './types.ts';
+import type { TypedMachine } from './types.ts';
 
 /** The version of the hashing. Raise it when equal outcomes or states get other hashes than in the last release. */
 const SCHEME = 1;
@@ -20,7 +20,6 @@ export const RELEASED = 'released';
 
 export interface HashingParts {
   readonly groupIdx: number;
-  readonly typedMachines: TypedMachines;
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -42,7 +41,7 @@ export class HashedMachine {
 
   constructor(machine: StateMachine, hashing: HashingParts) {
     this.smId = machine.smId;
-    this.replica = hashing.typedMachines.replicaOf(machine);
+    this.replica = typedReplicaOf<TypedMachine>(machine);
     this.results = this.replica === undefined ? new ResultHash() : undefined;
     this.machine = machine;
     this.groupIdx = hashing.groupIdx;
@@ -56,10 +55,7 @@ export class HashedMachine {
   /** A hash of the source of the machine's class, or `RELEASED`. */
   get code(): string {
     if ((this.release ?? 0) > 0) return RELEASED;
-    const { machine, hashing } = this;
-    return (this.#code ??= short(
-      this.replica === undefined ? traitsOf(machine).source : hashing.typedMachines.sourcesOf(machine).join(),
-    ));
+    return (this.#code ??= short(this.replica?.sources?.().join() ?? traitsOf(this.machine).source));
   }
 
   get scheme(): string {
@@ -145,7 +141,7 @@ export class HashedMachine {
   }
 
   protected get release(): number | undefined {
-    return this.safely(() => this.hashing.typedMachines.releaseOf(this.machine, this.groupIdx));
+    return this.safely(() => this.replica?.releaseInForce?.(this.groupIdx));
   }
 
   protected get contents(): Contents | undefined {

@@ -6,6 +6,7 @@
 
 import { votersOf, type Configuration } from '@gaios/core';
 import { AUDIT_SM_ID, CHECKPOINT_SM_ID, decodeBatch, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { isTyped } from '@gaios/sm-base/internal';
 import { CONTEXT, isHintOnly, RESULTS } from './bytes/aspects.ts';
 import { ReplayedMachine } from './bytes/replayed-machine.ts';
 import type { Hashes, HashRow } from './comparison-values.ts';
@@ -14,7 +15,6 @@ import { subjectOf } from './fork.ts';
 import { HashedMachine } from './hashed-machine.ts';
 import { excusedText, Round, ROUNDS_KEPT, STATE, type RowVerdict } from './round.ts';
 import { NODE_WORK } from './round-budget.ts';
-import type { TypedMachines } from './types.ts';
 import { decodeAudit, hasKeptState } from './values.ts';
 
 export interface OfflineComparisonParts {
@@ -28,7 +28,6 @@ export interface OfflineComparisonParts {
   };
   /** The instance of the checkpoint from which the replay begins, or 0. */
   readonly startsAfter: number;
-  readonly typedMachines: TypedMachines;
   /** Returns the machines that have a state at this instance, and are not ahead of it. */
   readonly used: (instanceId: number) => readonly StateMachine[];
   /** Called with REPLICA_DIFFERS if the replay does not have the cluster's state. Only the first difference is told. */
@@ -174,10 +173,10 @@ export class OfflineComparison {
   #hashed(machine: StateMachine): HashedMachine {
     const known = this.#machines.get(machine.smId);
     if (known !== undefined) return known;
-    const { groupIdx, typedMachines, warn } = this.#parts;
+    const { groupIdx, warn } = this.#parts;
     const onFailure = (): void => warn(`machine ${machine.smId} could not be hashed, and is not checked`);
-    const Hashed = typedMachines.replicaOf(machine) === undefined ? ReplayedMachine : HashedMachine;
-    const hashed = new Hashed(machine, { groupIdx, typedMachines, onFailure });
+    const Hashed = isTyped(machine) ? HashedMachine : ReplayedMachine;
+    const hashed = new Hashed(machine, { groupIdx, onFailure });
     this.#machines.set(machine.smId, hashed);
     return hashed;
   }

@@ -44,7 +44,7 @@ export const report = (
   const code = Object.fromEntries(machines.map((machine) => [machine.smId, machine.code]));
   const hashCodes = machines.flatMap(({ smId, hashCode }) => (hashCode ? [[smId, hashCode] as const] : []));
   const sqlite = machines.some(({ replica }) => replica?.hasFiles)
-    ? parts.typedMachines.sqliteVersion?.()
+    ? parts.comparisonPorts.sqliteVersion?.()
     : undefined;
   round.isReported = true;
   void proposeAuditValue(parts, {

@@ -20,7 +20,7 @@ import type { PeerLiveness } from '../peers/liveness.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { HashTurns } from '../util/hash-turns.ts';
-import type { TypedMachines } from '../audits/types.ts';
+import type { ComparisonPorts } from '../audits/types.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
 import type { ValueSources } from '../links/value-sources.ts';
 import type { ProposalAligner } from '../requests/proposal-aligner.ts';
@@ -103,7 +103,7 @@ export interface GroupShared extends NodeContext {
   readonly priorities: Pick<Priorities, 'of'>;
   readonly clusterVersions: Pick<ClusterVersions, 'bootstrapEntry' | 'require'>;
   readonly listener: GroupListener;
-  readonly typedMachines: TypedMachines;
+  readonly comparisonPorts: ComparisonPorts;
   /**
    * Checks the members that a group is to get.
    * @throws GaiosError LAST_VOTER if none of them could report later membership changes to group 0

@@ -32,7 +32,7 @@ export interface Balanced {
   yieldTo(nodeId: number): Promise<void>;
 }
 
-/** Lets the master's work in a group finish before a hand-over. See `MachineLifecycle.finishWork`. */
+/** Lets the master's work in a group finish before a hand-over. See `Services.finishWork`. */
 type FinishWork = (groupIdx: number, signal: AbortSignal) => Promise<void> | undefined;
 
 /** A hand-over that has begun. It first waits for the master's work. */

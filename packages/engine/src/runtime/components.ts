@@ -21,7 +21,8 @@ import type { ProposalAligner } from '../requests/proposal-aligner.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 import type { DiskSpace } from '../space/disk-space.ts';
 import type { AutopilotPort } from './autopilot-port.ts';
-import type { MachineLifecycle, Services } from './services.ts';
+import type { RuntimeListeners } from './listeners.ts';
+import type { Services } from './services.ts';
 import type { SharedMachines } from './shared-machines.ts';
 
 export interface Components {
@@ -47,8 +48,8 @@ export interface Components {
   readonly checkpoints: CheckpointManager;
   readonly healing: HealingManager;
   readonly space: DiskSpace;
-  readonly services: Omit<Services, keyof MachineLifecycle>;
-  readonly machineLifecycle: MachineLifecycle;
+  readonly services: Services;
+  readonly listeners: RuntimeListeners;
   /** Undefined without the option `discover`. */
   readonly autopilot: AutopilotPort | undefined;
   readonly sharedMachines: SharedMachines;

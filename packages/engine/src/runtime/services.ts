@@ -4,15 +4,16 @@
  */
 
 import type { ForwardMessage } from '@gaios/proto';
-import type { Identity, SMFac, StateMachine } from '@gaios/sm-base';
+import type { StateMachine } from '@gaios/sm-base';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
-import type { GroupInfo, ProposeOptions } from '../api/types.ts';
+import type { ProposeOptions } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
 import type { ControlledGroup, ServedGroup } from '../group/served-group.ts';
 import type { GroupShared } from '../group/types.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Peers } from '../peers/peers.ts';
+import type { RuntimeListeners } from './listeners.ts';
 
 /** The parts of the engine that the services get when they are created. */
 export interface ServicesContext<G extends ServedGroup = ServedGroup> extends NodeContext {
@@ -34,19 +35,13 @@ export interface ServicesContext<G extends ServedGroup = ServedGroup> extends No
   readonly checkpointsOf: (groupIdx: number) => CheckpointStatus | undefined;
 }
 
-/** A group whose machines may be added to. */
-export type AddingGroup = { readonly groupIdx: number; readonly machines: Pick<SMFac, 'add'> };
+/** Where the services, and the layers above them, subscribe to the engine's events. */
+export type Subscriptions = Pick<RuntimeListeners, 'append' | 'prepend'>;
 
-/**
- * Tells the layer above the engine what becomes of the groups, the peers and the node. A further layer can be stacked on
- * the services by implementing this interface, and passing each call on to them.
- */
-export interface MachineLifecycle {
-  /**
-   * Gives the services the machines of a group that is about to start, and returns the machines that the group is to
-   * run. It throws to refuse them.
-   */
-  take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[];
+/** What the engine asks of the services. They hear of its events as a `RuntimeListener`. */
+export interface Services {
+  /** Gives the services the machines of a group that is about to start. It throws to refuse them. */
+  take(groupIdx: number, machines: readonly StateMachine[]): void;
   /** The services' own machines, which have reserved ids. */
   readonly builtIn: GroupShared['builtIn'];
   /**
@@ -54,13 +49,6 @@ export interface MachineLifecycle {
    * nothing until the promise resolves.
    */
   hasAllMachines(groupIdx: number): Promise<undefined> | undefined;
-  started(group: ControlledGroup): void;
-  /** Adds a machine to a group that runs. If this throws, nothing is added. */
-  add(group: AddingGroup, machine: StateMachine): void;
-  /** The group's executor has taken a machine that `add` has added. */
-  added(group: ControlledGroup, machine: StateMachine): void;
-  /** The group has executed something, or its leader may have changed. */
-  changed(groupIdx: number): void;
   /**
    * Is called before the balancer hands the group over. It lets the master's running work finish, and starts no new
    * work until `signal` aborts. Returns undefined if there is nothing to wait for. After the abort, the promise may
@@ -68,21 +56,8 @@ export interface MachineLifecycle {
    */
   finishWork(groupIdx: number, signal: AbortSignal): Promise<void> | undefined;
   readonly mayLag: GroupShared['listener']['mayLag'];
-  stalled(groupIdx: number): void;
-  ended(groupIdx: number): void;
-  /** The directory has a new entry for some group of the cluster. */
-  listed(group: GroupInfo): void;
-  peerUp(peer: Identity): void;
-  peerDown(nodeId: number): void;
   /** Lets the calls under way finish. Undefined if there is nothing to wait for. */
   drain(drainMs: number): Promise<void> | undefined;
-  /** Refuses further requests, and calls `shutdown`, which closes the engine. */
-  close(shutdown: () => Promise<void>): Promise<void>;
-  /** Closes the files of the machines that were passed to `take`. */
-  release(): void;
-}
-
-export interface Services extends MachineLifecycle {
   /**
    * Decides whether a user's values for one machine may be proposed. Returns undefined if they may at once. Throws or
    * rejects if the machine refuses one, or if the group lacks the code that they need.

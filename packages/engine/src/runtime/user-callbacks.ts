@@ -10,7 +10,7 @@ import { Callback } from './callback.ts';
 import type { GroupCallbacks } from './group-lifecycle.ts';
 import { ReportedVersions, type GroupAt } from './reported-versions.ts';
 
-export interface UserCallbacks extends Omit<GroupCallbacks, 'typedMachines'> {
+export interface UserCallbacks extends Omit<GroupCallbacks, 'comparisonPorts'> {
   /**
    * Schedules `release` for the next round of the event loop, when the program has the node. Call it just before
    * `Node.run` resolves.

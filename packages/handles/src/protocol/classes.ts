@@ -12,3 +12,14 @@ export const smIdOf = (machineClass: unknown): number => {
     `the class ${printable(String(name))} needs \`static smId\`, an integer from 1 to ${RESERVED_SM_ID - 1}`,
   );
 };
+
+/**
+ * Returns the `static smName` of a machine's class, unchecked. A subclass with another smId is another machine, and so
+ * does not inherit the name.
+ */
+export const staticNameOf = (machineClass: object, smId: number): unknown => {
+  let owner: { readonly smId?: unknown; readonly smName?: unknown } = machineClass;
+  if (owner.smName === undefined) return undefined;
+  while (!Object.hasOwn(owner, 'smName')) owner = Object.getPrototypeOf(owner) as object;
+  return owner.smId === undefined || owner.smId === smId ? owner.smName : undefined;
+};

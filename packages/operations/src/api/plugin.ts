@@ -2,34 +2,27 @@
 
 import type { Examine } from '@gaios/backups/internal';
 import type { TypedReplay } from '@gaios/backups/restore/internal';
-import type { Telemetry, TypedMachines } from '@gaios/engine/internal';
-import type { PerformerExport, PluginServices, SharedWithPlugin, Watchdog } from '@gaios/services/internal';
+import type { Telemetry } from '@gaios/engine/internal';
+import type { PluginServices, SharedWithPlugin, Watchdog } from '@gaios/services/internal';
 import type { Identity, StateMachine } from '@gaios/sm-base';
 import type { CheckedNodeOptions } from './node-options.ts';
 import type { NodeOptions } from './node-types.ts';
 
-export interface Plugin {
-  /** Builds and loads the release that the option `machines` names. Rejects as `Node.run` does. */
-  openRelease(options: NodeOptions, checked: CheckedNodeOptions): Promise<NodeRelease>;
-  /** Checks the option `performers`. @throws GaiosError INVALID_ARGUMENT */
-  checkPerformers(performers: readonly PerformerExport[]): void;
-  /** Opens the plug-in's files in the data folder. A node calls it once, before any group executes. */
-  start(parts: PluginParts): Promise<StartedPlugin>;
+export interface Plugin extends TypedReplay {
+  /**
+   * Checks the option `performers`, and builds the release that the option `machines` names. Returns undefined without that
+   * option. Throws or rejects as `Node.run` does.
+   */
+  prepare(options: NodeOptions, checked: CheckedNodeOptions): Promise<NodeRelease> | undefined;
+  /**
+   * Opens the plug-in's files in the data folder, before any group executes. Resolves with the function that makes the
+   * services of typed machines, which the node calls once it has its own.
+   */
+  start(parts: PluginParts): Promise<(shared: SharedWithPlugin) => PluginServices>;
+  /** Names the built-ins of JavaScript that code in this process has changed, for the report of a fork. */
+  readonly changedBuiltIns: () => string | undefined;
   /** Examines a checkpoint for a backup or a restore, including the states of typed machines. */
   readonly examine: Examine;
-  /** Lets a restore replay the log of typed machines. */
-  readonly replay: TypedReplay;
-}
-
-export interface StartedPlugin {
-  /** Shows typed machines to the engine's comparison of replicas. */
-  readonly comparison: TypedMachines;
-  /** Returns the machines of a group: the user's, and those of the releases. */
-  machinesOf(given: StateMachine[], groupIdx: number, life: number): readonly StateMachine[];
-  /** Makes the services of typed machines, which are stacked on the node's services. */
-  services(shared: SharedWithPlugin): PluginServices;
-  /** Closes the plug-in's files, after the groups have stopped. */
-  close(): void;
 }
 
 export interface NodeRelease {
@@ -41,13 +34,10 @@ export interface NodeRelease {
   readonly built: object;
 }
 
-export interface PluginParts {
+interface PluginParts {
   readonly options: NodeOptions;
-  readonly checked: CheckedNodeOptions;
   readonly release: NodeRelease | undefined;
   readonly identity: Identity;
-  /** The version of Gaios. */
-  readonly version: string;
   readonly telemetry: Telemetry;
   readonly watchdog: Watchdog | undefined;
   /** Returns the last instance of a group of which the disk had anything at the start. */

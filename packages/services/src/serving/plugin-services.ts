@@ -1,35 +1,41 @@
-/** The border between the services and the typed machines that are stacked on them (ARCHITECTURE.md, "Typed machines are a plug-in"). */
+/** The border between the services and the typed machines that build on them (ARCHITECTURE.md, "Typed machines are a plug-in"). */
 
-import type { ControlledGroup, MachineLifecycle } from '@gaios/engine/internal';
+import type { ControlledGroup, Services, Subscriptions } from '@gaios/engine/internal';
 import type { AttemptOptions, HandlesParts, MachineService } from '@gaios/handles/internal';
-import type { GaiosError } from '@gaios/sm-base';
+import type { SMFac, StateMachine } from '@gaios/sm-base';
 import type { Performer, PerformOptions } from '../api/machine-types.ts';
-import type { PurgedMachine } from '../api/purged-machine.ts';
 import type { ReleasesStatus } from '../api/release-types.ts';
-import type { MachinesStatus } from '../api/service-types.ts';
 import type { SkipRecord } from '../api/skip-types.ts';
+import type { MasterTasks } from '../leader/master-tasks.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import type { Observation } from '../machines/load/observation.ts';
 import type { Locator } from '../machines/locator.ts';
-import type { Guard, NodeRequest, NodeService, PeerHandler, RequestOptions } from '../machines/requests.ts';
+import type { NodeAnswer, NodeRequest, NodeService, PeerHandler } from '../machines/requests.ts';
 import type { Router } from '../machines/router.ts';
+import type { NodeReleases } from '../releases/node-releases.ts';
+import type { ServedMachines } from './served-machines.ts';
 
 export type ServicesOfHandles = Pick<
   HandlesParts,
   'service' | 'laneService' | 'laneOfSchema' | 'isPerforming'
 >;
 
-/**
- * The services of typed machines. The engine calls their `MachineLifecycle` in place of that of the services below, to which
- * they pass each call on. The members of this interface are all that the rest of a node asks of them.
- */
-export interface PluginServices extends MachineLifecycle {
-  /** Answers a request for a typed machine of this node, or for their names. Returns undefined for other requests. @throws GaiosError */
-  answer(request: NodeRequest, options: RequestOptions): Promise<unknown> | undefined;
-  /** Returns the guard of a request that goes to a peer, given the guard of its caller. */
-  guardOf(request: NodeRequest, guard: Guard | undefined): Guard | undefined;
-  /** Returns the id for a machine's name, if this node knows it without asking for a group. */
-  smIdOf(smName: string): number | undefined;
+/** A group whose machines may be added to. */
+export type AddingGroup = { readonly groupIdx: number; readonly machines: Pick<SMFac, 'add'> };
+
+/** The handlers of the two requests that concern no single machine. @throws GaiosError if the group does not run here */
+export type CatalogHandlers = { [K in 'list' | 'named']: (request: NodeRequest<K>) => NodeAnswer<K> };
+
+/** The services of typed machines on one node. These members are all that the rest of the node asks of them. */
+export interface PluginServices {
+  /** Returns the machines of a group: the user's, and those of the releases. */
+  machinesOf(given: StateMachine[], groupIdx: number, life: number): readonly StateMachine[];
+  /** Claims the typed machines of a group that is about to start. @throws GaiosError INVALID_ARGUMENT */
+  take(groupIdx: number, machines: readonly StateMachine[]): void;
+  /** Adds a machine to a group that runs, and claims it if it is typed. If this throws, nothing is added. */
+  add(group: AddingGroup, machine: StateMachine): void;
+  /** Lets the effects of a group finish before a handover, and then its master tasks. */
+  readonly finishWork: Services['finishWork'];
   /** Returns the services through which the node's own handles make their calls. */
   servicesOfHandles(service: MachineService): ServicesOfHandles;
   /** Registers the performer of an effect, and returns a function that unregisters it. @throws GaiosError */
@@ -39,28 +45,34 @@ export interface PluginServices extends MachineLifecycle {
     performer: Performer<never>,
     options: PerformOptions<never>,
   ): () => void;
-  /** Returns why `propose` must refuse raw values for these machines, if it must. `targets` are as `propose` takes them. */
-  rawRefusal(targets: unknown): GaiosError | undefined;
-  /** Returns the part of a group's status that concerns its typed machines. */
-  status(groupIdx: number): MachinesStatus;
   /** What the node's status shows of releases. Undefined without the option `machines`. */
   readonly releasesStatus: ReleasesStatus | undefined;
   /** The skips that the cluster has decided, as far as this node knows. */
   readonly skipRecords: readonly SkipRecord[];
-  /** Returns the part that each typed machine of a group has in a purge. */
-  purging(groupIdx: number): readonly PurgedMachine[];
+  /** Closes the files of the plug-in and of its machines, after the groups have stopped or the start has failed. */
+  close(): Promise<void>;
 }
 
 /** What the services give to the plug-in. */
 export interface SharedWithPlugin {
   readonly context: MachinesContext<ControlledGroup>;
-  readonly below: MachineLifecycle & {
+  /** The services have subscribed already, so the plug-in chooses whether it hears of an event before or after them. */
+  readonly listeners: Subscriptions;
+  readonly below: {
+    /** The plug-in enters each typed machine here while it runs. */
+    readonly served: Pick<ServedMachines, 'add' | 'remove' | 'removeGroup'>;
+    readonly releases: Pick<NodeReleases, 'registry' | 'smIds'>;
+    readonly masterTasks: Pick<MasterTasks, 'finish'>;
     /** Serves all groups of the cluster, wherever they run. */
     readonly service: MachineService & NodeService;
     /** The plug-in enters the `static groups` of its classes here, by smId. */
     readonly staticGroups: Map<number, number>;
     /** The plug-in enters the smIds of its classes that have key functions here. */
     readonly derivingKeys: Set<number>;
+    /** The plug-in enters the smIds of its classes here, by their `static smName`. */
+    readonly smIdsByName: Map<string, number>;
+    /** The plug-in replaces these handlers, whose answers are those of a node without typed machines. */
+    readonly catalog: CatalogHandlers;
     askPeer(
       to: number,
       topic: string,

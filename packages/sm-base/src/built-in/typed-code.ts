@@ -23,10 +23,15 @@ export interface TypedReplica {
   readonly name: string;
   /** Decodes an entry of the log for people. The replicas of Gaios 0.12.0 lack this method. */
   describeEntry?(value: Uint8Array): Readonly<Record<string, unknown>>;
+  /** Knows which handlers an operator has skipped. The replicas of early versions of Gaios lack it. */
+  readonly skipping?: object;
   /** Closes the machine's files. */
   release(): void;
 }
 
-/** Returns the replica of a typed machine, or undefined for a plain `StateMachine`. Throws if the class is invalid. */
-export const typedReplicaOf = (machine: unknown): TypedReplica | undefined =>
-  (machine as { [REPLICA]?: () => { collected(): TypedReplica } } | undefined)?.[REPLICA]?.().collected();
+/**
+ * Returns the replica of a typed machine, or undefined for a plain `StateMachine`. `R` is the part of it that the caller
+ * uses. Throws if the class is invalid.
+ */
+export const typedReplicaOf = <R = TypedReplica>(machine: unknown): R | undefined =>
+  (machine as { [REPLICA]?: () => { collected(): R } } | undefined)?.[REPLICA]?.().collected();

@@ -1,10 +1,10 @@
 /** What a node does with the option `machines` before it starts: it builds and loads its own release. */
 
 import { join } from 'node:path';
-import { invalidOptions, type Telemetry } from '@gaios/engine/internal';
+import { invalidOptions } from '@gaios/engine/internal';
 import type { CheckedNodeOptions, NodeOptions, NodeRelease } from '@gaios/operations/internal';
 import { ownRelease, warningsOf } from '@gaios/releases/internal';
-import { ReleasedMachines, type OwnRelease } from '@gaios/serving/internal';
+import { ReleasedMachines, type OwnRelease, type ReleasedMachinesParts } from '@gaios/serving/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { nodeLoader } from './release-loader.ts';
 import type { LoadedRelease } from './replay.ts';
@@ -37,12 +37,13 @@ const fittedTo = (own: OwnRelease, options: NodeOptions, { tuning }: CheckedNode
 export const releasedMachines = (
   { load, ...own }: LoadedRelease,
   { dataDir, ports }: NodeOptions,
-  telemetry: Telemetry,
+  { registry, telemetry }: Pick<ReleasedMachinesParts, 'registry' | 'telemetry'>,
   add: (groupIdx: number, machine: StateMachine) => void,
 ): ReleasedMachines =>
   new ReleasedMachines({
     own,
     load,
+    registry,
     telemetry,
     add,
     // Without a data folder, a machine on SQLite refuses the empty path.

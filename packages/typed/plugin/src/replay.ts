@@ -5,7 +5,7 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import type { Reply } from '@gaios/handles/internal';
 import { commandsOf, decodeEntry, describeEntry, replicaOf, STRICT, type Definition } from '@gaios/machine';
 import { recordedSkips, type LoadRelease } from '@gaios/machine/internal';
-import { hasMoved, makeReleased, smNameOf, typedMachines, type OwnRelease } from '@gaios/serving/internal';
+import { hasMoved, makeReleased, type OwnRelease } from '@gaios/serving/internal';
 import type { QueryContext, StateMachine } from '@gaios/sm-base';
 
 /** The value of `ReplayModule.built`. */
@@ -20,7 +20,8 @@ const movedMachines: TypedReplay['movedMachines'] = (kept, module) => {
   );
 };
 
-const releasedMachines: TypedReplay['releasedMachines'] = (kept, module, { directory, taken, mayMove }) => {
+const releasedMachines: TypedReplay['replayedMachines'] = (given, kept, module, { directory, mayMove }) => {
+  const taken = given.map(({ smId }) => smId);
   const own = builtOf(module);
   const load = own?.load ?? (module.load as LoadRelease);
   const moved = mayMove ? [] : movedMachines(kept, module);
@@ -34,23 +35,14 @@ const releasedMachines: TypedReplay['releasedMachines'] = (kept, module, { direc
   return [...smIds.map((smId) => makeReleased(own, smId, directory, load)), ...others];
 };
 
-export const typedReplay: TypedReplay = {
-  comparison: typedMachines,
-  describeEntry,
-  smNameOf: (machine) => {
-    const replica = replicaOf(machine);
-    return replica !== undefined && 'smName' in machine.constructor ? smNameOf(replica) : undefined;
-  },
-  releasedMachines,
-  movedMachines,
-  setSkips: (machine, skips) => {
-    const replica = replicaOf(machine);
-    if (replica === undefined) return true;
-    if (replica.skipping === undefined) return false;
-    replica.skipping.source = recordedSkips(skips);
-    return true;
-  },
+const replayedMachines: TypedReplay['replayedMachines'] = (given, kept, module, options) => {
+  const released = releasedMachines(given, kept, module, options);
+  for (const replica of [...given, ...released].flatMap((machine) => replicaOf(machine) ?? []))
+    replica.skipping.source = recordedSkips(options.skips);
+  return released;
 };
+
+export const typedReplay: TypedReplay = { describeEntry, replayedMachines, movedMachines };
 
 export const isStrictClass = (machine: object | undefined): boolean =>
   machine !== undefined && STRICT in machine;

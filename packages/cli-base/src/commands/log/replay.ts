@@ -36,7 +36,7 @@ import { loadApart } from '../../module/apart.ts';
 import { loadMachines } from '../../module/machines-module.ts';
 import type { MachinesModule } from '../../module/types.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
-import { plugged, typedOf } from '../../plugin.ts';
+import { typedOf } from '../../plugin.ts';
 import { checkDeployment } from '../../replay/against.ts';
 import { timeText } from '../../table.ts';
 import { withScratch } from '../../temporary.ts';
@@ -245,7 +245,7 @@ const showState = async (
 ): Promise<void> => {
   const { startsAfter, machines } = replay;
   const isOne = (options.machine ?? condition ?? probe) !== undefined;
-  const shown = isOne ? [chooseMachine(plugged.hooks?.replay, machines, options.machine)] : machines.users();
+  const shown = isOne ? [chooseMachine(machines, options.machine)] : machines.users();
   const stop = await executeUntil(replay, options, condition && { machine: shown[0]!, condition });
   const at = { groupIdx: options.log.groupIdx, gid: options.log.gid, instanceId: stop.instanceId };
   const isMissed = condition !== undefined && !stop.holds;

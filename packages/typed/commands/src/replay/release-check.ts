@@ -15,7 +15,7 @@ import {
   withReplay,
   type Replay,
 } from '@gaios/backups/restore/internal';
-import { typedReplay, usesReleases } from '@gaios/plugin/replay/internal';
+import { usesReleases } from '@gaios/plugin/replay/internal';
 import type { Compared, Difference } from '@gaios/cli-base/tools/internal';
 import { runOnLatestState, runRecentCommands, type Deployed, type RecentOptions } from './recent-commands.ts';
 import { checkSwitch, switchTo } from './switch.ts';
@@ -64,7 +64,7 @@ class LatestStateCheck {
     const { machine: wanted, release, coverage, hasDeployed } = this.#options;
     for (const machine of replay.machines.users()) {
       const name = `${classNameOf(machine)} (machine ${machine.smId})`;
-      if (wanted !== undefined && !isNamed(typedReplay, machine, wanted))
+      if (wanted !== undefined && !isNamed(machine, wanted))
         coverage.omit(`${name} was left out by --machine.`);
       else if (!usesReleases(machine)) {
         if (!hasDeployed) coverage.omit(`${name} is no part of the release. ${GIVE_DEPLOYED}`);

@@ -42,6 +42,7 @@ import { DONE, statusReply } from './replies.ts';
 import { NO_OBSERVER, type Adapted, type Observer, type Operation } from './rules.ts';
 import { closeSession, openSession } from './sessions.ts';
 import { SkipState } from './skips.ts';
+import { sourcesOf } from './sources.ts';
 import { countsOf } from './status.ts';
 import { strictOf, type Header, type Store, type StoredEffect } from './store.ts';
 import { isNew, versionRecords, Versions, type VersionRecord } from './versions.ts';
@@ -444,6 +445,18 @@ export class MachineReplica {
 
   isStrict(groupIdx: number): boolean {
     return this.inForce(groupIdx)?.isStrict ?? true;
+  }
+
+  /** Returns the source text of the user's classes. */
+  sources(): readonly string[] {
+    return sourcesOf(this.definition.machine);
+  }
+
+  /** Returns the number of the release in force, or 0 if there is none yet. Undefined without `loadRelease`. */
+  releaseInForce(groupIdx: number): number | undefined {
+    if (this.loadRelease === undefined) return undefined;
+    const { strict } = this.header(groupIdx);
+    return strict?.release === undefined ? 0 : strict.version;
   }
 
   /** The strict versions that were in force, oldest first. */

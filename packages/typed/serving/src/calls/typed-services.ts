@@ -1,15 +1,13 @@
-/**
- * Serves the calls of a node's typed machines, and runs the leader's work for them. This layer is stacked on the node's
- * services: the engine tells it about groups and peers, and it passes each such call on to the services below.
- */
+/** Serves the calls of a node's typed machines, and runs the leader's work for them. It builds on the node's services. */
 
-import { replicaOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
+import { replicaOf, type MachineReplica } from '@gaios/machine';
 import type { MachineService } from '@gaios/handles/internal';
 import { setTestClock, type CallRules } from '@gaios/machine/internal';
 import { allowReaders, delayCommits } from '@gaios/sm-base/internal';
-import { GaiosError, type Identity, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import type { AddingGroup, ControlledGroup, GroupInfo } from '@gaios/engine/internal';
+import type { StateMachine } from '@gaios/sm-base';
+import type { ControlledGroup, GroupInfo } from '@gaios/engine/internal';
 import {
+  type AddingGroup,
   type Performer,
   type PerformOptions,
   type MachinesStatus,
@@ -17,17 +15,17 @@ import {
   liveQueuesOf,
   type NodeRequest,
   type Guard,
-  type RequestOptions,
   type MachinesContext,
   CommandOrder,
   type PluginServices,
   type SharedWithPlugin,
+  type ServedStatus,
   type ServicesOfHandles,
   type SkipRecord,
   type ReleasesStatus,
 } from '@gaios/services/internal';
 import { Catalog } from '../catalog/catalog.ts';
-import { smNameOf } from '../catalog/names.ts';
+import { MachineNames, smNameOf } from '../catalog/names.ts';
 import { Linger } from '../machines/commands/linger.ts';
 import { EffectDrain } from '../leader/effect-drain.ts';
 import { finishWork } from '../leader/finish-work.ts';
@@ -48,7 +46,6 @@ import type { SharedServices } from '../machines/local-machine.ts';
 import { PeerCode } from '../machines/peer-code.ts';
 import { SchemaCalls } from '../machines/commands/schema-calls.ts';
 import { PerformerCalls } from '../machines/performer-calls.ts';
-import type { MachinePurge } from '../machines/purge/machine-purge.ts';
 import { MachineEndpoint } from './endpoint.ts';
 import { Stopwatch } from '../leader/stopwatch.ts';
 import { Ticker } from '../leader/ticker.ts';
@@ -79,12 +76,12 @@ export class TypedServices implements PluginServices {
   readonly #ofClasses: Set<number>;
   readonly #catalog = new Catalog({
     groupIdxs: () => this.#context.groups.all.map(({ groupIdx }) => groupIdx),
-    isReleased: (smId) => this.#released?.has(smId) === true,
     machinesIn: (groupIdx) => {
       this.#below.groupAt(groupIdx);
       return this.#running.get(groupIdx)?.map(({ machine }) => machine) ?? [];
     },
   });
+  readonly #names = new MachineNames();
   readonly #skips: SkipCoordinator;
   /** Chooses the release that the cluster is to run. Undefined without the option `machines`. */
   readonly #targets: Targets | undefined;
@@ -101,10 +98,14 @@ export class TypedServices implements PluginServices {
   readonly #order = new CommandOrder();
   /** The drain of each group's effects, while the group is being handed over. */
   readonly #drains = new Map<number, EffectDrain>();
+  /** The machines that ran when the node began to close, and the end of its readers. */
+  #ending:
+    | { readonly replicas: readonly MachineReplica[]; readonly readers: Promise<unknown> | undefined }
+    | undefined;
   #isClosed = false;
 
   constructor(given: SharedWithPlugin, { callRules, skips, released, startReader }: TypedParts) {
-    const { below, local, router, locator, observation } = given;
+    const { below, listeners, local, router, locator, observation } = given;
     const context = { ...given.context, startReader };
     this.#context = context;
     this.#below = below;
@@ -115,6 +116,7 @@ export class TypedServices implements PluginServices {
     const groups = new AllGroups(context, local, router, locator);
     this.#released = released;
     if (released !== undefined) {
+      below.releases.smIds = released.smIds;
       const replicas = (): AdoptingSwitches[] =>
         [...this.#running.values()]
           .flat()
@@ -144,21 +146,40 @@ export class TypedServices implements PluginServices {
       ...context,
     };
     below.answerPeers(TRIALS_TOPIC, this.#shared.trialRecords);
+    below.catalog.list = ({ groupIdx }) => this.#catalog.list(groupIdx);
+    below.catalog.named = ({ groupIdx, smName }) => this.#catalog.smIdIn(groupIdx, smName);
+    // This listener hears of an event before the services do, and the next one after them.
+    listeners.prepend({
+      started: (group) => this.#started(group),
+      added: (group, machine) => this.#serve(group, machine),
+      changed: (groupIdx) => this.#changed(groupIdx),
+      peerUp: (nodeId) => this.#peerUp(nodeId),
+      draining: () => this.#stopWork(),
+      closing: () => {
+        this.#targets?.stop();
+        this.#isClosed = true;
+      },
+    });
+    listeners.append({
+      changed: (groupIdx) => this.#targets?.review(groupIdx),
+      stalled: (groupIdx) => this.#stalled(groupIdx),
+      ended: (groupIdx) => this.#ended(groupIdx),
+      listed: (group) => this.#listed(group),
+      peerUp: () => this.#askAgain(),
+      peerDown: () => this.#peerDown(),
+      closing: () => this.#endMachines(),
+    });
   }
 
   // Groups of other nodes
 
-  peerUp(peer: Identity): void {
-    const { nodeId } = peer;
+  #peerUp(nodeId: number): void {
     this.#skips.peerUp(nodeId);
     this.#shared.peerCode.peerUp(nodeId);
     this.#shared.trialRecords.peerUp(nodeId);
-    this.#below.peerUp(peer);
-    this.#askAgain();
   }
 
-  peerDown(nodeId: number): void {
-    this.#below.peerDown(nodeId);
+  #peerDown(): void {
     // With `discover`, this may have been the last node with the old code.
     if (this.#context.options.discover === undefined) this.#targets?.reconsider();
     else this.#askAgain();
@@ -171,44 +192,15 @@ export class TypedServices implements PluginServices {
       for (const { machine } of running) machine.upgrader.peerUp();
   }
 
-  guardOf(request: NodeRequest, guard: Guard | undefined): Guard | undefined {
+  /** Guards the calls that go to a peer while this node's own release is not the target. */
+  #guardOf(machine: MachineEndpoint, request: NodeRequest, guard: Guard | undefined): Guard | undefined {
     const released = this.#released;
-    // Every node runs group 0, which has all machines of its release.
-    const own = released?.isTarget === false ? this.#running.get(0) : undefined;
-    const machine = own?.find((each) => each.machine.replica.smId === request.smId)?.machine;
-    return machine && released?.own.classes.has(request.smId)
+    return released?.isTarget === false && released.own.classes.has(request.smId)
       ? guardingFields(machine, request, guard)
       : guard;
   }
 
   // What users ask for
-
-  answer(request: NodeRequest, options: RequestOptions): Promise<unknown> | undefined {
-    const { groupIdx, smId } = request;
-    if (request.kind === 'list') return Promise.resolve(this.#catalog.list(groupIdx));
-    if (request.kind === 'named') return Promise.resolve(this.#catalog.smIdIn(groupIdx, request.smName));
-    const found = this.#isClosed
-      ? undefined
-      : this.#running.get(groupIdx)?.find(({ machine }) => machine.replica.smId === smId);
-    return found && answerTyped(found.machine, request, options, this.#order);
-  }
-
-  smIdOf(smName: string): number | undefined {
-    return this.#catalog.smIdOf(smName);
-  }
-
-  /** An entry of a released machine can carry code, so only the services may write one. `targets` are as `propose` takes them. */
-  rawRefusal(targets: unknown): GaiosError | undefined {
-    const released = this.#released;
-    if (released === undefined) return undefined;
-    const smIds = [targets]
-      .flat()
-      .map((each) => (each as Partial<SMCtx> | undefined)?.smId ?? each) as number[];
-    const smId = smIds.find((each) => released.has(each));
-    if (smId === undefined) return undefined;
-    const detail = `machine ${smId} belongs to a release, and takes no raw values: call it through node.machine`;
-    return new GaiosError('INVALID_ARGUMENT', detail, { facts: { smId }, outcome: 'not-executed' });
-  }
 
   servicesOfHandles(service: MachineService): ServicesOfHandles {
     const { performerCalls, schemaCalls } = this.#shared;
@@ -257,29 +249,24 @@ export class TypedServices implements PluginServices {
     return this.#targets?.status();
   }
 
-  /** The purge of each machine of a group that runs here. */
-  purging(groupIdx: number): readonly MachinePurge[] {
-    return this.#running.get(groupIdx)?.map(({ machine }) => machine.purge) ?? [];
-  }
-
-  status(groupIdx: number): MachinesStatus {
-    const running = this.#running.get(groupIdx);
-    if (running === undefined) return {};
-    const machines: MachineStatus[] = [];
-    const unreadableMachines = [];
-    for (const { machine, relay } of running) {
-      const status = machine.status();
-      if (status === undefined) unreadableMachines.push(namesOf(machine.replica));
-      else machines.push({ ...status, ...relay.status() });
-    }
-    const unreadable = unreadableMachines.length > 0 && { unreadableMachines };
-    return { machines, ...unreadable, ...this.#skips.status(groupIdx) };
+  #statusOf(machine: MachineEndpoint, relay: MessageRelay): ServedStatus {
+    const { group, replica } = machine;
+    const status = machine.status();
+    return {
+      machines: status === undefined ? [] : [{ ...status, ...relay.status() }],
+      unreadableMachines: status === undefined ? [namesOf(replica)] : [],
+      givenUp: this.#skips.givenUp(group.groupIdx).filter(({ smId }) => smId === replica.smId),
+    };
   }
 
   // What becomes of the groups
 
+  machinesOf(given: StateMachine[], groupIdx: number, life: number): readonly StateMachine[] {
+    return this.#released?.beside(given, groupIdx, life) ?? given;
+  }
+
   /** Called with the machines of a group that is about to start. @throws GaiosError INVALID_ARGUMENT */
-  take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[] {
+  take(groupIdx: number, machines: readonly StateMachine[]): void {
     // An object that is listed twice is refused later, as a duplicate.
     const replicas = [...new Set(machines)].flatMap((machine) => replicaOf(machine) ?? []);
     for (const replica of replicas) this.#addName(replica);
@@ -296,7 +283,6 @@ export class TypedServices implements PluginServices {
       if (this.#views.pool !== undefined) allowReaders(definition.machine);
     }
     if (withFiles.length > 0) this.#withFiles.set(groupIdx, withFiles);
-    return this.#below.take(groupIdx, machines);
   }
 
   add(group: AddingGroup, machine: StateMachine): void {
@@ -304,7 +290,7 @@ export class TypedServices implements PluginServices {
     if (replica !== undefined) this.#addName(replica);
     replica?.take(group.groupIdx);
     try {
-      this.#below.add(group, machine);
+      group.machines.add(machine);
     } catch (error) {
       replica?.emptied();
       throw error;
@@ -313,36 +299,16 @@ export class TypedServices implements PluginServices {
 
   /** A machine that only an earlier release has may have lost its name to another. @throws GaiosError INVALID_ARGUMENT */
   #addName(replica: MachineReplica): void {
-    if (replica.loadRelease === undefined || this.#released?.own.classes.has(replica.smId) === true)
-      this.#catalog.names.add(replica);
+    if (replica.loadRelease !== undefined && this.#released?.own.classes.has(replica.smId) !== true) return;
+    const smName = this.#names.add(replica);
+    if (smName !== undefined) this.#below.smIdsByName.set(smName, replica.smId);
   }
 
-  builtIn(groupIdx: number): ReturnType<PluginServices['builtIn']> {
-    // Put the registry of the releases in place of the one that only keeps their state.
-    return groupIdx === 0 && this.#released !== undefined
-      ? [this.#released.registry]
-      : this.#below.builtIn(groupIdx);
-  }
-
-  /** The registry names the machines that this node's own release lacks. Without them, the group would stall. */
-  hasAllMachines(groupIdx: number): Promise<undefined> | undefined {
-    const first = groupIdx === 0 || this.#released === undefined ? undefined : this.#context.groups.at(0);
-    return first?.hasReplayed === false
-      ? first.replayed().then(() => this.#below.hasAllMachines(groupIdx))
-      : this.#below.hasAllMachines(groupIdx);
-  }
-
-  started(group: ControlledGroup): void {
+  #started(group: ControlledGroup): void {
     if (this.#isClosed) return;
     for (const machine of group.machines.users()) this.#serve(group, machine);
     // Add the machines of other releases that the group lacks. A start that is repeated has the machines of its first attempt.
     this.#released?.complete([], [group], this.#remove);
-    this.#below.started(group);
-  }
-
-  added(group: ControlledGroup, machine: StateMachine): void {
-    this.#serve(group, machine);
-    this.#below.added(group, machine);
   }
 
   /** Begins to serve a machine, if it is a typed one. */
@@ -367,15 +333,20 @@ export class TypedServices implements PluginServices {
     const relay = new MessageRelay(machine, this.#receivers);
     const workers = [new Ticker(machine), new Stopwatch(machine), effects, relay];
     this.#running.set(group.groupIdx, [...others, { machine, effects, relay, workers }]);
+    this.#below.served.add(group.groupIdx, replica.smId, {
+      request: (request, options) => answerTyped(machine, request, options, this.#order),
+      guardOf: (request, guard) => this.#guardOf(machine, request, guard),
+      mayLag: () => !machine.isWatched,
+      status: () => this.#statusOf(machine, relay),
+      purge: machine.purge,
+    });
     machine.executed();
   }
 
-  changed(groupIdx: number): void {
+  #changed(groupIdx: number): void {
     this.#skips.changed(groupIdx);
     const running = this.#running.get(groupIdx);
     if (running !== undefined) for (const each of running) review(each);
-    this.#below.changed(groupIdx);
-    this.#targets?.review(groupIdx);
   }
 
   finishWork(groupIdx: number, signal: AbortSignal): Promise<void> | undefined {
@@ -388,70 +359,53 @@ export class TypedServices implements PluginServices {
     // After the abort, the effects resume at the next poll of the mastership, if this node still has it.
     signal.addEventListener('abort', () => this.#drains.delete(groupIdx));
     const finishTasks = (held: AbortSignal): Promise<void> | undefined =>
-      this.#below.finishWork(groupIdx, held);
+      this.#below.masterTasks.finish(groupIdx, held);
     return finishWork({ clock, drain, finishTasks }, signal);
   }
 
-  mayLag(groupIdx: number, smId: number): boolean {
-    const mayLag = ({ machine: { replica, isWatched } }: Running): boolean =>
-      replica.smId === smId && !isWatched;
-    return this.#running.get(groupIdx)?.some(mayLag) === true || this.#below.mayLag(groupIdx, smId);
+  #stalled(groupIdx: number): void {
+    if (groupIdx === 0 && this.#skips.givenUp(0).length > 0) this.#context.directory.startGroups();
   }
 
-  stalled(groupIdx: number): void {
-    this.#below.stalled(groupIdx);
-    if (groupIdx === 0 && this.#skips.status(0).givenUp !== undefined) this.#context.directory.startGroups();
-  }
-
-  listed(group: GroupInfo): void {
-    const { state, life } = group;
-    this.#below.listed(group);
+  #listed({ state, life }: GroupInfo): void {
     this.#targets?.reconsider();
     // A node that loads a checkpoint of the directory may see only the successor of a destroyed group.
     if (state !== 'destroyed' && life === 0) return;
     for (const running of this.#running.values()) for (const { relay } of running) relay.groupDestroyed();
   }
 
-  ended(groupIdx: number): void {
-    this.#below.ended(groupIdx);
+  #ended(groupIdx: number): void {
     for (const each of this.#running.get(groupIdx) ?? []) stop(each);
     for (const { machine } of this.#running.get(groupIdx) ?? []) machine.ended();
     this.#running.delete(groupIdx);
+    this.#below.served.removeGroup(groupIdx);
     if (!this.#isClosed) this.#skips.ended(groupIdx);
   }
 
-  drain(drainMs: number): Promise<void> | undefined {
+  #stopWork(): void {
     for (const running of this.#running.values()) for (const each of running) stop(each);
     this.#targets?.stop();
-    return this.#below.drain(drainMs);
   }
 
-  close(shutdown: () => Promise<void>): Promise<void> {
-    this.#targets?.stop();
-    this.#isClosed = true;
-    return this.#below.close(() => this.#closeMachines(shutdown));
-  }
-
-  /** Ends the machines, and waits for `shutdown`. Their files stay open until then, since the groups still execute. */
-  async #closeMachines(shutdown: () => Promise<void>): Promise<void> {
+  /** Ends the machines. Their files stay open until `close`, since the groups still execute. */
+  #endMachines(): void {
     const replicas = [...this.#running.values()].flat().map(({ machine }) => machine.replica);
-    for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
-    const readersEnded = this.#views.close();
+    for (const groupIdx of this.#running.keys()) this.#ended(groupIdx);
+    this.#ending = { replicas, readers: this.#views.close() };
+    this.#skips.stop();
+  }
+
+  async close(): Promise<void> {
+    const { replicas = [], readers } = this.#ending ?? {};
     try {
-      await this.#skips.close(shutdown);
+      await this.#skips.close();
     } finally {
-      if (readersEnded !== undefined) await readersEnded;
+      if (readers !== undefined) await readers;
       const { removed } = this.#shared.trialMarkers;
       if (removed !== undefined) await removed;
-      for (const replica of replicas) replica.release();
-      this.release();
+      // The machines that a group was started with may have opened their files, even if they never ran.
+      for (const replica of [...replicas, ...[...this.#withFiles.values()].flat()]) replica.release();
     }
-  }
-
-  /** Closes the files of the machines that groups were started with, whether they run or not. */
-  release(): void {
-    for (const replica of [...this.#withFiles.values()].flat()) replica.release();
-    this.#below.release();
   }
 
   #registryChanged(kept: readonly KeptRelease[]): void {
@@ -472,6 +426,7 @@ export class TypedServices implements PluginServices {
       removed.machine.ended();
       removed.machine.replica.release();
       this.#running.set(groupIdx, running.toSpliced(running.indexOf(removed), 1));
+      this.#below.served.remove(groupIdx, smId);
     }
     group.removeMachine(smId);
   };

@@ -11,7 +11,7 @@ import {
   type ListedMember,
   type Listing,
 } from '@gaios/services/internal';
-import { MachineNames, smNameOf } from './names.ts';
+import { smNameOf } from './names.ts';
 
 export interface Catalogued {
   readonly replica: MachineReplica;
@@ -22,13 +22,11 @@ export interface Catalogued {
 export interface CatalogParts {
   /** The groups that run here. */
   readonly groupIdxs: () => readonly number[];
-  readonly isReleased: (smId: number) => boolean;
   /** @throws GaiosError if the group does not run here */
   readonly machinesIn: (groupIdx: number) => readonly Catalogued[];
 }
 
 export class Catalog {
-  readonly names = new MachineNames();
   readonly #parts: CatalogParts;
   /** By member. A conversion takes milliseconds, and any client may ask. */
   readonly #arguments = new WeakMap<object, NonNullable<ListedMember['argument']>>();
@@ -49,12 +47,6 @@ export class Catalog {
       (each) => each.smName ?? `${each.smId} (${each.className}, without \`static smName\`)`,
     );
     throw unknownName(groupIdx, smName, known);
-  }
-
-  /** A name that this node knows without asking for a group. Those of released machines depend on the group. */
-  smIdOf(smName: string): number | undefined {
-    const smId = this.names.smIdOf(smName);
-    return smId === undefined || this.#parts.isReleased(smId) ? undefined : smId;
   }
 
   /** All that runs here. @throws GaiosError if the group `wanted` does not */

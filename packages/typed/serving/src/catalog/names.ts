@@ -1,23 +1,14 @@
 /** The names by which HTTP and the `gaios` command address machines: `static smName` (docs/typed/clients.md, "Names"). */
 
 import type { Definition, MachineReplica } from '@gaios/machine';
-import { invalid } from '@gaios/handles/internal';
+import { invalid, staticNameOf } from '@gaios/handles/internal';
 
 /** It begins with a letter, so that it is never taken for an smId, and needs no escapes in a URL or a shell. */
 const NAME = /^[A-Za-z][\w-]{0,63}$/;
 
-interface Statics {
-  readonly smId?: unknown;
-  readonly smName?: unknown;
-}
-
-/** A subclass with another smId is another machine, and so does not inherit the name. */
 const declaredName = ({ machine, smId, name: className }: Definition): string | undefined => {
-  let owner = machine.constructor as Statics;
-  if (owner.smName === undefined) return undefined;
-  while (!Object.hasOwn(owner, 'smName')) owner = Object.getPrototypeOf(owner) as Statics;
-  const { smName } = owner;
-  if (owner.smId !== undefined && owner.smId !== smId) return undefined;
+  const smName = staticNameOf(machine.constructor, smId);
+  if (smName === undefined) return undefined;
   if (typeof smName === 'string' && NAME.test(smName)) return smName;
   throw invalid(
     `${className}.smName must be a letter and then up to 63 letters, digits, - or _, such as 'wallet'`,
@@ -47,20 +38,17 @@ export const smNameOf = (
 export class MachineNames {
   readonly #machines = new Map<string, { readonly smId: number; readonly className: string }>();
 
-  /** @throws GaiosError INVALID_ARGUMENT */
-  add(replica: MachineReplica): void {
+  /** Returns the machine's name, if it has one. @throws GaiosError INVALID_ARGUMENT */
+  add(replica: MachineReplica): string | undefined {
     const { smId, name: className } = replica;
     const smName = smNameOf(replica);
-    if (smName === undefined) return;
+    if (smName === undefined) return undefined;
     const other = this.#machines.get(smName) ?? { smId, className };
     if (other.smId !== smId) {
       const both = `${other.className} (smId ${other.smId}) and ${className} (smId ${smId})`;
       throw invalid(`${both} both have the name ${smName}: change the \`static smName\` of one`);
     }
     this.#machines.set(smName, other);
-  }
-
-  smIdOf(smName: string): number | undefined {
-    return this.#machines.get(smName)?.smId;
+    return smName;
   }
 }

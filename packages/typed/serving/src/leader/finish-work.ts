@@ -14,7 +14,7 @@ interface Work {
   readonly finishTasks: (signal: AbortSignal) => Promise<void> | undefined;
 }
 
-/** See `MachineLifecycle.finishWork`. Tasks go on during the drain, since performers may take long. */
+/** See `Services.finishWork`. Tasks go on during the drain, since performers may take long. */
 export const finishWork = (work: Work, signal: AbortSignal): Promise<void> | undefined =>
   work.drain.done()?.then(() => endTasks(work, signal)) ?? endTasks(work, signal);
 

@@ -8,7 +8,7 @@ import { Machine, SharedSchemas } from '@gaios/machine/internal';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { reasonOf, type ServedGroup, type Telemetry } from '@gaios/engine/internal';
-import { type ServicePorts, ReleaseRegistry, type KeptRelease } from '@gaios/services/internal';
+import type { ServicePorts, ReleaseRegistry, KeptRelease } from '@gaios/services/internal';
 
 export interface OwnRelease extends Release {
   readonly label?: string | undefined;
@@ -17,6 +17,7 @@ export interface OwnRelease extends Release {
 export interface ReleasedMachinesParts {
   readonly own: OwnRelease;
   readonly load: LoadRelease;
+  readonly registry: ReleaseRegistry;
   readonly telemetry: Telemetry;
   /** See `ports.releasedMachine`. */
   readonly provide: NonNullable<ServicePorts['releasedMachine']>;
@@ -47,7 +48,9 @@ export const hasMoved = (smId: number, one: Release, other: Release): boolean =>
 const isInMemory = (machine: unknown): boolean => machine instanceof Machine;
 
 export class ReleasedMachines {
-  readonly registry = new ReleaseRegistry();
+  readonly registry: ReleaseRegistry;
+  /** The ids of the machines that belong to a release. */
+  readonly smIds: Set<number>;
   readonly own: OwnRelease;
   readonly load: LoadRelease;
   readonly #parts: ReleasedMachinesParts;
@@ -63,6 +66,8 @@ export class ReleasedMachines {
 
   constructor(parts: ReleasedMachinesParts) {
     this.#parts = parts;
+    this.registry = parts.registry;
+    this.smIds = new Set(parts.own.classes.keys());
     this.own = parts.own;
     this.load = parts.load;
   }
@@ -70,11 +75,6 @@ export class ReleasedMachines {
   /** Whether this node's own release is the target. */
   get isTarget(): boolean {
     return this.registry.target?.hash === this.own.hash && !this.registry.isTargetStale;
-  }
-
-  /** Whether the machine belongs to a release. */
-  has(smId: number): boolean {
-    return this.own.classes.has(smId) || this.#others.has(smId);
   }
 
   /** The machines of a group that starts: `given`, which come from `stateMachines`, and the released ones. */
@@ -99,6 +99,7 @@ export class ReleasedMachines {
     for (const release of kept)
       for (const smId of release.smIds)
         if (!this.own.classes.has(smId) || this.#hasMoved(smId, release)) this.#others.set(smId, release);
+    for (const smId of this.#others.keys()) this.smIds.add(smId);
     for (const smId of this.#others.keys())
       for (const group of groups) {
         const { groupIdx, bootstrap, machines, isStopped } = group;

@@ -82,10 +82,10 @@ export class SkipCoordinator implements Due {
     return filter;
   }
 
-  status(groupIdx: number): { readonly givenUp?: readonly GivenUpHandler[] } {
+  /** Returns the handlers that this replica of a group has given up. */
+  givenUp(groupIdx: number): GivenUpHandler[] {
     const filters = this.#filters.get(groupIdx) ?? [];
-    const givenUp = filters.flatMap((filter) => filter.waitsAt.map((each) => filter.describe(each)));
-    return givenUp.length === 0 ? {} : { givenUp };
+    return filters.flatMap((filter) => filter.waitsAt.map((each) => filter.describe(each)));
   }
 
   /** See `MachineAdmin.skip`. */
@@ -150,16 +150,16 @@ export class SkipCoordinator implements Due {
     this.#exchange.peerUp(nodeId);
   }
 
-  /** The groups may still execute until `shutdown` has ended. */
-  async close(shutdown: () => Promise<void>): Promise<void> {
+  /** Ends the exchange with the peers, and the timers. The file stays open, because the groups may still execute. */
+  stop(): void {
     this.#exchange.close();
     this.#reloading.clear();
     this.#context.deadlines.remove(this);
-    try {
-      await shutdown();
-    } finally {
-      await this.#ledger.close();
-    }
+  }
+
+  /** Closes the file, after the groups have stopped. */
+  async close(): Promise<void> {
+    await this.#ledger.close();
   }
 
   /** A replica that reloads needs a checkpoint beyond what it has executed. In an idle group, there would be none. */

@@ -85,7 +85,7 @@ export const releaseBugs = {
     replace: "if (unpacked.hash === '')",
   }),
   'raw-switch-taken': bug('releases', 'any caller of `propose` can send code', probe('rawSwitch'), {
-    file: serving('calls/typed-services'),
+    file: services('releases/node-releases'),
     find: 'smIds.find((each) => released.has(each))',
     replace: 'smIds.find((each) => released.has(-each))',
   }),

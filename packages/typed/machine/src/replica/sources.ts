@@ -1,10 +1,10 @@
-/** Shows `Machine`s to the engine's comparison of replicas. */
+/** The source text of a machine, by which the comparison of replicas tells whether its class was edited. */
 
-import { REPLICA, replicaOf, STRICT } from '@gaios/machine';
-import type { TypedMachines } from '@gaios/engine/internal';
+import { REPLICA } from '@gaios/sm-base/internal';
+import { STRICT } from '../protocol/classes.ts';
 
 /** The text of the user's classes, with those of earlier versions. Those of Gaios differ between its releases. */
-const sourcesOf = (machine: object): string[] => {
+export const sourcesOf = (machine: object): string[] => {
   const classes = new Set([(Object.getPrototypeOf(machine) as object).constructor]);
   for (const each of classes) {
     for (const next of [Object.getPrototypeOf(each), Reflect.get(each, 'previous')] as unknown[])
@@ -15,12 +15,3 @@ const sourcesOf = (machine: object): string[] => {
 
 const isUsers = (prototype: object = {}): boolean =>
   REPLICA in prototype && !Object.hasOwn(prototype, REPLICA) && !Object.hasOwn(prototype, STRICT);
-
-const releaseOf = (machine: object, groupIdx: number): number | undefined => {
-  const replica = replicaOf(machine);
-  if (replica?.loadRelease === undefined) return undefined;
-  const { strict } = replica.header(groupIdx);
-  return strict?.release === undefined ? 0 : strict.version;
-};
-
-export const typedMachines: TypedMachines = { replicaOf, sourcesOf, releaseOf };
