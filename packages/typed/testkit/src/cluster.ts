@@ -1,7 +1,15 @@
 /** `@gaios/testkit/cluster`: adds typed machines to the cluster of `@gaios/testkit-base`. */
 
 import { connect, type Client } from '@gaios/client';
-import { BaseCluster, isModule, type ClientOptions } from '@gaios/testkit-base/cluster/internal';
+import {
+  BaseCluster,
+  CONNECT_WITH,
+  isModule,
+  REFUSE_WITH_DISCOVER,
+  RESTART_WITH,
+  WHEN_RUNNING,
+  type ClientOptions,
+} from '@gaios/testkit-base/cluster/internal';
 import type { RollOutOptions, TestClusterOptions } from '@gaios/testkit-base/cluster/internal';
 import type { NodeOptions } from 'gaios';
 import { buildRelease } from './build/build-release.ts';
@@ -32,7 +40,7 @@ export class TestCluster extends BaseCluster {
 
   /** Starts all nodes and waits until every group is bootstrapped and has a leader. */
   static override async start(options: TestClusterOptions = {}): Promise<TestCluster> {
-    return new TestCluster(options).whenRunning();
+    return new TestCluster(options)[WHEN_RUNNING]();
   }
 
   /**
@@ -40,7 +48,7 @@ export class TestCluster extends BaseCluster {
    * addresses it is given, by default all. `name` is its address in `clientNetwork`, and for `authorize`.
    */
   override connect(options: ClientOptions = {}): Promise<Client> {
-    return this.connectWith(connect, options);
+    return this[CONNECT_WITH](connect, options);
   }
 
   /**
@@ -51,11 +59,11 @@ export class TestCluster extends BaseCluster {
     machines: NonNullable<NodeOptions['machines']>,
     { nodeIds, ...more }: DeployOptions = {},
   ): Promise<void> {
-    this.refuseWithDiscover('deploy', 'rollOut');
+    this[REFUSE_WITH_DISCOVER]('deploy', 'rollOut');
     // Throws for an unknown node, before any other has changed.
     for (const nodeId of nodeIds ?? []) this.disk(nodeId);
     const release = isModule(machines) ? await buildRelease(machines) : machines;
-    await this.restartWith({ ...more, machines: release }, nodeIds);
+    await this[RESTART_WITH]({ ...more, machines: release }, nodeIds);
   }
 
   /** Waits until the release of the running nodes is in force on all of them, in all groups. */
