@@ -42,7 +42,7 @@ export interface GroupListener {
   executed(groupIdx: number, upTo: number): void;
   /**
    * Whether this node may execute the entries of a machine a little later. That is so for a user's machine that has no
-   * watcher and no live query on this node.
+   * watcher on this node.
    */
   mayLag(groupIdx: number, smId: number): boolean;
   /** The group needs a checkpoint, because no peer still has its log from the instance `from` on. */
