@@ -192,5 +192,7 @@ test('a node refuses a typed machine if no typed class was loaded at its start, 
     } finally {
       await node.close();
     }`);
-  expect(result).toContain("Import its class, or 'gaios', before you call Node.run");
+  expect(result).toContain(
+    "Import its class, or 'gaios', at the top of your program, or of the module for gaios serve",
+  );
 });
