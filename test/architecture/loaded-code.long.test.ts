@@ -192,7 +192,5 @@ test('a node refuses a typed machine if no typed class was loaded at its start, 
     } finally {
       await node.close();
     }`);
-  expect(result).toContain(
-    "Import its class, or 'gaios', at the top of your program, or of the module for gaios serve",
-  );
+  expect(result).toContain("Import its class, or 'gaios', at the top of your program or server module");
 });
