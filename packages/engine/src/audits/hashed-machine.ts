@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gaios/sm-base';
-import { typedReplicaOf, versionOf } from '@gaios/sm-base/internal';
+import { typedReplicaOf, typedSourcesOf, versionOf } from '@gaios/sm-base/internal';
 import { isOnThread, traitsOf } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
 import { CONTEXT, FORM, NUMBERS, PROPOSED_BY, RESULTS } from './bytes/aspects.ts';
@@ -41,7 +41,7 @@ export class HashedMachine {
 
   constructor(machine: StateMachine, hashing: HashingParts) {
     this.smId = machine.smId;
-    this.replica = typedReplicaOf<TypedMachine>(machine);
+    this.replica = typedReplicaOf(machine) as TypedMachine | undefined;
     this.results = this.replica === undefined ? new ResultHash() : undefined;
     this.machine = machine;
     this.groupIdx = hashing.groupIdx;
@@ -55,7 +55,10 @@ export class HashedMachine {
   /** A hash of the source of the machine's class, or `RELEASED`. */
   get code(): string {
     if ((this.release ?? 0) > 0) return RELEASED;
-    return (this.#code ??= short(this.replica?.sources?.().join() ?? traitsOf(this.machine).source));
+    const { machine, replica } = this;
+    return (this.#code ??= short(
+      replica === undefined ? traitsOf(machine).source : typedSourcesOf(machine).join(),
+    ));
   }
 
   get scheme(): string {

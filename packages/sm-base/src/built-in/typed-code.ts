@@ -29,9 +29,25 @@ export interface TypedReplica {
   release(): void;
 }
 
+/** Returns the replica of a typed machine, or undefined for a plain `StateMachine`. Throws if the class is invalid. */
+export const typedReplicaOf = (machine: unknown): TypedReplica | undefined =>
+  (machine as { [REPLICA]?: () => { collected(): TypedReplica } } | undefined)?.[REPLICA]?.().collected();
+
+/** The key that marks the base classes of strict machines. `@gaios/machine` has the same registered symbol. */
+const STRICT = Symbol.for('gaios.strict');
+
 /**
- * Returns the replica of a typed machine, or undefined for a plain `StateMachine`. `R` is the part of it that the caller
- * uses. Throws if the class is invalid.
+ * Returns the source text of a typed machine's classes, with those of earlier versions. It leaves out the classes of
+ * Gaios, which differ between its releases. It reads only the classes, so the result is the same with any copy of Gaios.
  */
-export const typedReplicaOf = <R = TypedReplica>(machine: unknown): R | undefined =>
-  (machine as { [REPLICA]?: () => { collected(): R } } | undefined)?.[REPLICA]?.().collected();
+export const typedSourcesOf = (machine: object): string[] => {
+  const classes = new Set([(Object.getPrototypeOf(machine) as object).constructor]);
+  for (const each of classes) {
+    for (const next of [Object.getPrototypeOf(each), Reflect.get(each, 'previous')] as unknown[])
+      if (typeof next === 'function' && isUsers(next.prototype as object | undefined)) classes.add(next);
+  }
+  return [...classes].map(String);
+};
+
+const isUsers = (prototype: object = {}): boolean =>
+  REPLICA in prototype && !Object.hasOwn(prototype, REPLICA) && !Object.hasOwn(prototype, STRICT);

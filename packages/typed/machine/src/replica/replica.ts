@@ -42,7 +42,6 @@ import { DONE, statusReply } from './replies.ts';
 import { NO_OBSERVER, type Adapted, type Observer, type Operation } from './rules.ts';
 import { closeSession, openSession } from './sessions.ts';
 import { SkipState } from './skips.ts';
-import { sourcesOf } from './sources.ts';
 import { countsOf } from './status.ts';
 import { strictOf, type Header, type Store, type StoredEffect } from './store.ts';
 import { isNew, versionRecords, Versions, type VersionRecord } from './versions.ts';
@@ -445,11 +444,6 @@ export class MachineReplica {
 
   isStrict(groupIdx: number): boolean {
     return this.inForce(groupIdx)?.isStrict ?? true;
-  }
-
-  /** Returns the source text of the user's classes. */
-  sources(): readonly string[] {
-    return sourcesOf(this.definition.machine);
   }
 
   /** Returns the number of the release in force, or 0 if there is none yet. Undefined without `loadRelease`. */
