@@ -12,6 +12,7 @@ import {
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { keepClusterVersion } from '../../../verify/src/harness/last-release.ts';
 import { groupOfKey, StrictMachine, type Node } from '../../node/src/index.ts';
+import { Deployments } from '../src/bytes/deployments.ts';
 import { ByteSessions } from '../src/bytes/sessions.ts';
 
 /** What a node's store keeps through a restart. */
@@ -347,4 +348,29 @@ test('a refused checkpoint names the classes that offer none', async () => {
     ),
     facts: { groupIdx: 1, smIds: [SUM, HIDDEN] },
   });
+});
+
+test('a closing node does not poll the members for a new version', async () => {
+  const { promise: slow, resolve } = Promise.withResolvers<void>();
+  class Slow extends StateMachine {
+    readonly smId = HIDDEN;
+    execute = () => slow;
+  }
+  class Newer extends Sum {
+    static readonly version = 2;
+  }
+  cluster = await TestCluster.start({ stateMachines: () => [new Notes(), new Slow()] });
+  await cluster.until('a node is master', () => cluster.nodes.some((each) => each.isMaster(0)));
+  const node = cluster.nodes.find((each) => each.isMaster(0));
+  // The call keeps the node from closing at once.
+  const call = node.propose(0, ONE, HIDDEN);
+  await cluster.advance(500);
+  node.addStateMachine(0, new Newer(SUM, 'newer'));
+  const attempt = jest.spyOn(Deployments.prototype, 'attempt');
+  const closed = node.close();
+  await cluster.advance(1_000);
+  resolve();
+  await cluster.complete(Promise.all([call, closed]));
+  expect(attempt).not.toHaveBeenCalled();
+  attempt.mockRestore();
 });

@@ -60,7 +60,7 @@ export interface SharedWithPlugin {
   readonly listeners: Subscriptions;
   readonly below: {
     /** The plug-in enters each typed machine here while it runs. */
-    readonly served: Pick<ServedMachines, 'add' | 'remove' | 'removeGroup'>;
+    readonly served: Pick<ServedMachines, 'add' | 'remove' | 'ended'>;
     readonly releases: Pick<NodeReleases, 'registry' | 'smIds'>;
     readonly masterTasks: Pick<MasterTasks, 'finish'>;
     /** Serves all groups of the cluster, wherever they run. */

@@ -32,7 +32,7 @@ export class ServedMachines {
     this.#groups.get(groupIdx)?.delete(smId);
   }
 
-  removeGroup(groupIdx: number): void {
+  ended(groupIdx: number): void {
     this.#groups.delete(groupIdx);
   }
 

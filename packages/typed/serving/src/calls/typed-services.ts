@@ -378,7 +378,7 @@ export class TypedServices implements PluginServices {
     for (const each of this.#running.get(groupIdx) ?? []) stop(each);
     for (const { machine } of this.#running.get(groupIdx) ?? []) machine.ended();
     this.#running.delete(groupIdx);
-    this.#below.served.removeGroup(groupIdx);
+    this.#below.served.ended(groupIdx);
     if (!this.#isClosed) this.#skips.ended(groupIdx);
   }
 
