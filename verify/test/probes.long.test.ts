@@ -7,7 +7,7 @@ import type { ProbeName } from '../../packages/typed/verify/src/planted/bug.ts';
 test.each(Object.keys(probes) as ProbeName[])(
   '%s',
   async (name) => {
-    await expect((async () => probes[name]())()).resolves.toBeUndefined();
+    expect(await probes[name]()).toBeUndefined();
   },
   60_000,
 );
