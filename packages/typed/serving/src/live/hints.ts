@@ -4,7 +4,7 @@
  */
 
 import { types } from 'node:util';
-import { LANES, type FairQueue, type Lane, type Poll } from '@gaios/services/internal';
+import { LANES, type FairQueue, type Lane } from '@gaios/services/internal';
 
 /** How many parts of one argument, or of the parameters of one statement, are searched for hints. */
 const PARTS_MAX = 64;
@@ -26,7 +26,8 @@ interface Hint {
 
 /** A view with its argument, and with its caller if it reads that. */
 export class HintedView {
-  readonly polls = new Set<Poll<unknown>>();
+  /** The requests that wait for the view. The hints only hand them back. */
+  readonly polls = new Set<object>();
   hints: readonly Hint[] = [];
   /** The machine's count of changes at its last run. */
   changes = 0;
@@ -60,7 +61,7 @@ export class Hints {
   };
 
   /** Call this after a change. A hint may have thousands of watchers, so going through them is a job, too. */
-  flush(queue: FairQueue, promote: (poll: Poll<unknown>, lane: Lane) => void): void {
+  flush(queue: FairQueue, promote: (poll: object, lane: Lane) => void): void {
     this.#use(ANY_CHANGE);
     for (const hint of this.#used.splice(0)) {
       const lane = this.#laneOfHint(hint);

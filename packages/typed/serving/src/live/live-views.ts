@@ -166,8 +166,7 @@ export class LiveViews implements LiveSource<LiveView>, Due {
     this.#paused.delete(poll);
   }
 
-  readonly #promote = (poll: Poll<unknown>, lane: Lane): void =>
-    this.#watches.promote(poll as ViewPoll, lane);
+  readonly #promote = (poll: object, lane: Lane): void => this.#watches.promote(poll as ViewPoll, lane);
 
   /** A state that is loaded may be an earlier one, so a barrier and a floor count only within an epoch. */
   get #epoch(): string {
