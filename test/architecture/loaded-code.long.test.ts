@@ -29,7 +29,7 @@ interface Report {
 
 const reportOf = (args: readonly string[]): Report => {
   const printed = execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 60_000 });
-  const { result, urls } = JSON.parse(printed.split('\n').find((line) => line.includes('"urls":'))!);
+  const { result, urls } = JSON.parse(printed.split('\n').find((line) => line.includes('"urls":')));
   return { result, files: urls.filter((url) => url.startsWith('file:')).map((url) => fileURLToPath(url)) };
 };
 
