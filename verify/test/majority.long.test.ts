@@ -60,7 +60,7 @@ test('a bare majority serves although a transfer to a paused node holds the only
 }, 120_000);
 
 /** With these, a node outside the majority is behind lossy links. */
-const LOSSY_SEEDS = [98, 25, 39, 77, 89, 96, 106, 119, 140, 150, 201];
+const LOSSY_SEEDS = [503, 98, 25, 39, 77, 89, 96, 106, 119, 140, 150, 201];
 
 /** Whether the node behind lossy links has sent more pages of the log to node 1 than have arrived. */
 const losesPage = (trace: readonly string[]): boolean => {
