@@ -51,6 +51,25 @@ test('a repeated requestId gets the first result, also after the key has moved',
   expect(await repeat(2)).toBe(true);
 });
 
+test('a repeat gets a first result that has a Date, or as many levels as a handle delivers', async () => {
+  const results = {
+    dates: new Map([[new Date(5), new Set([{ at: new Date(-1e12) }])]]),
+    deep: Array.from({ length: 64 }).reduce((inner) => [inner], 1n),
+  };
+  class Results extends Leases {
+    apply(_tenant, { name }) {
+      return results[name];
+    }
+  }
+  await start({ stateMachines: () => [new Results()] });
+  const client = await cluster.connect();
+  for (const [name, result] of Object.entries(results)) {
+    const options = { requestId: { clientId: name, number: 1 } };
+    for (const caller of [cluster.node(1), cluster.node(2), client])
+      expect(await done(caller.keyed(LEASES, 'acme').propose(acquire(name), options))).toEqual(result);
+  }
+});
+
 test('a slot with many keys is listed page by page', async () => {
   await start();
   const keys = keysWhere(300, (key) => slotOfKey(key, 4) === 5);

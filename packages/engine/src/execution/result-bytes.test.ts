@@ -1,5 +1,6 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
+import { ReplayState } from './replay-state.ts';
 import { decodeResult, encodeResult, encodeToRemember, RESULT_BYTES_MAX } from './result-bytes.ts';
 
 const roundTrip = (result: unknown): unknown => {
@@ -100,5 +101,44 @@ describe('an encoded result', () => {
     }
     expect(() => decodeResult(Uint8Array.of(...bytes, 0))).toThrow('not a result');
     expect(() => decodeResult(Uint8Array.of(7, 255, 255, 255, 255))).toThrow('not a result');
+  });
+});
+
+describe.each([
+  ['a request id', false],
+  ['a session', true],
+])('the remembered result of %s', (_name, isOfSession) => {
+  const remembered = (clusterVersion: number, result: unknown): Uint8Array | undefined => {
+    const self = { nodeId: 1, storageId: '1'.repeat(32), boot: 1 };
+    const state = new ReplayState(self, { members: [{ ...self, address: 'a:1', role: 'voter' }], life: 0 });
+    jest.spyOn(state.sessions, 'covers').mockReturnValue(isOfSession);
+    const record = jest.spyOn(isOfSession ? state.sessions : state.clients, 'record').mockReturnValue();
+    state.record({ requestId: { clientId: 'a', number: 1 }, clusterVersion } as never, result);
+    return record.mock.calls[0][1].result;
+  };
+  const nested = (levels: number): unknown => (levels === 0 ? 1 : [nested(levels - 1)]);
+
+  test('may have a Date or 64 levels only from cluster version 3 on', () => {
+    for (const result of [
+      new Date(-5),
+      new Map([[new Date(1), [new Date(8.64e15)]]]),
+      nested(33),
+      nested(64),
+    ]) {
+      expect(remembered(2, result)).toBeUndefined();
+      expect(decodeResult(remembered(3, result)!)).toEqual(result);
+    }
+    expect(remembered(3, nested(32))).toEqual(remembered(2, nested(32)));
+    expect(remembered(3, nested(65))).toBeUndefined();
+  });
+
+  test('has fixed bytes for a Date, also for an invalid one', () => {
+    expect(remembered(3, new Date(2))).toEqual(Uint8Array.of(15, 0, 0, 0, 0, 0, 0, 0, 0x40));
+    expect(remembered(3, new Date(Number.NaN))).toEqual(Uint8Array.of(15, 0, 0, 0, 0, 0, 0, 0xf8, 0x7f));
+  });
+
+  test('is lost if a Date has more than its time', () => {
+    expect(remembered(3, new (class extends Date {})(1))).toBeUndefined();
+    expect(remembered(3, Object.assign(new Date(1), { zone: 'UTC' }))).toBeUndefined();
   });
 });

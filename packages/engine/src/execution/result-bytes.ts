@@ -3,12 +3,14 @@
  * (docs/internals/protocol.md, "Exactly once"). These results are part of the replicated state and of every checkpoint,
  * so equal results have equal bytes on every replica.
  *
- * Plain data decodes to an equal value, except that the order of an object's keys may change. Except in `encodeExactly`,
- * a Buffer also becomes a Uint8Array. Everything else is not encoded: functions, instances of classes such as Date, and
- * values that are too large or too deep. A repeat of such a request is told that it was executed and that its result is lost.
+ * Plain data decodes to an equal value, except that the order of an object's keys may change. The functions below differ
+ * in what they do with a Buffer, a lone surrogate and a Date. Everything else is not encoded: functions, instances of other
+ * classes, and values that are too large or too deep. A repeat of such a request is told that it was executed and that
+ * its result is lost.
  */
 
 import { GaiosError } from '@gaios/sm-base';
+import { dateAt, isPlainDate } from '@gaios/sm-base/internal';
 
 /**
  * The size in bytes of the largest result that is remembered. There is a limit because a table of clients may hold
@@ -20,6 +22,8 @@ export const RESULT_BYTES_MAX = 1 << 20;
  * itself.
  */
 const DEPTH_MAX = 32;
+/** The deepest nesting from cluster version 3 on. A handle delivers results of the same depth. */
+const DEPTH_MAX_WITH_DATES = 64;
 /** The limits of size and depth for a result that replicas only compare, and do not remember. */
 export const COMPARED_BYTES_MAX = 64 << 20;
 export const COMPARED_DEPTH_MAX = 256;
@@ -44,10 +48,12 @@ const tags = {
   bigint: 9,
   map: 10,
   set: 11,
-  // Only `encodeExactly` writes the three tags below.
+  // Only `encodeExactly` and `encodeWithDates` write the three tags below.
   buffer: 12,
   utf16: 13,
   entries: 14,
+  // Only `encodeWithDates` writes this tag, which 0.12.0 cannot read.
+  date: 15,
 } as const;
 
 /** Returns undefined if the result is not plain data, or is too large or too deep. A lone surrogate becomes U+FFFD. */
@@ -66,10 +72,17 @@ export const encodeToRemember = (result: unknown): Uint8Array | undefined => {
 
 /**
  * Encodes like `encodeResult`, but preserves Buffers and lone surrogates. So a repeated request gets the same result as
- * the first one did.
+ * the first one did. This encodes the results of sessions under cluster version 1 or 2.
  */
 export const encodeExactly = (result: unknown): Uint8Array | undefined =>
-  encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX, true));
+  encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX, { isExact: true }));
+
+/**
+ * Encodes the result of a request from cluster version 3 on. It works like `encodeExactly`, but also takes Dates and
+ * deeper nesting.
+ */
+export const encodeWithDates = (result: unknown): Uint8Array | undefined =>
+  encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX_WITH_DATES, { isExact: true, keepsDates: true }));
 
 /**
  * Encodes a result that replicas compare. It gives the same bytes as `encodeResult`, but has higher limits of size and
@@ -131,11 +144,13 @@ class Writer {
   readonly #bytesMax: number;
   readonly #depthMax: number;
   readonly #isExact: boolean;
+  readonly #keepsDates: boolean;
   #bytes = takeSpare();
   #used = 0;
 
-  constructor(bytesMax: number, depthMax: number, isExact = false) {
-    this.#isExact = isExact;
+  constructor(bytesMax: number, depthMax: number, options?: { isExact?: boolean; keepsDates?: boolean }) {
+    this.#isExact = options?.isExact === true;
+    this.#keepsDates = options?.keepsDates === true;
     this.#bytesMax = bytesMax;
     this.#depthMax = depthMax;
   }
@@ -171,6 +186,8 @@ class Writer {
     if (kind === 'Uint8Array') return this.#tag(tags.bytes) && this.#part(value as Uint8Array);
     if (kind === 'Set') return this.#list(tags.set, [...(value as Set<unknown>)], depth);
     if (kind === 'Map') return this.#list(tags.map, [...(value as Map<unknown, unknown>)].flat(), depth);
+    if (kind === 'Date' && this.#keepsDates)
+      return isPlainDate(value) && this.#tag(tags.date) && this.#number((value as Date).getTime());
     if (!isPlain(value)) return false;
     const entries = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1));
     if (this.#isExact && entries.some(([key]) => LONE_SURROGATE.test(key)))
@@ -252,7 +269,7 @@ class Reader {
   }
 
   value(depth: number): unknown {
-    if (depth > DEPTH_MAX) throw damaged();
+    if (depth > DEPTH_MAX_WITH_DATES) throw damaged();
     const tag = this.#bytes.readUInt8(this.#take(1));
     switch (tag) {
       case tags.undefined:
@@ -265,6 +282,8 @@ class Reader {
         return true;
       case tags.number:
         return this.#bytes.readDoubleLE(this.#take(8));
+      case tags.date:
+        return dateAt(this.#bytes.readDoubleLE(this.#take(8)));
       case tags.string:
         return this.#text();
       case tags.bytes:

@@ -296,7 +296,7 @@ describe('the suite finds', () => {
       () =>
         new (class extends Tally {
           override execute(value: Uint8Array, context: ExecuteContext): unknown {
-            return { at: new Date(context.nowMs), total: super.execute(value, context) };
+            return { error: new Error('sold out'), total: super.execute(value, context) };
           }
         })(),
     ],

@@ -302,10 +302,10 @@ async function replayIsAlike(suite: Suite): Promise<void> {
 }
 
 async function resultsArePlain(suite: Suite): Promise<void> {
-  const { encodeResult } = await import('@gaios/engine/internal');
+  const { encodeWithDates } = await import('@gaios/engine/internal');
   for (const [at, result] of (await suite.execute(await suite.make())).entries())
     assert.ok(
-      encodeResult(result) !== undefined,
+      encodeWithDates(result) !== undefined,
       `operation ${at} returns something other than plain data of at most 1 MiB: a repeated request would fail with RESULT_LOST`,
     );
 }
