@@ -47,6 +47,8 @@ export interface EncoderOptions {
   readonly pinned?: Pinned | undefined;
   /** An earlier walk has checked the properties. */
   readonly isChecked?: boolean;
+  /** Lifts the limit on the levels of a value. */
+  readonly hasAnyDepth?: boolean;
 }
 
 /** A container that is being written. */
@@ -270,9 +272,13 @@ export class Encoder {
   }
 
   private checkNesting(object: object): void {
+    const depth = this.frame?.depth ?? 0;
+    const isBeyondLimit = depth >= cbor.VALUE_DEPTH_MAX && this.options.hasAnyDepth === true;
+    // A cycle leads ever deeper, so a search at each power of two finds it. One at each level would take quadratic time.
+    if (isBeyondLimit && (depth & (depth - 1)) !== 0) return;
     for (let frame = this.frame; frame !== undefined; frame = frame.outer)
       if (frame.source === object) this.refuse('it contains itself; refer to it by an id');
-    if (this.frame?.depth === cbor.VALUE_DEPTH_MAX && this.writer.isBounded)
+    if (depth === cbor.VALUE_DEPTH_MAX && !isBeyondLimit && this.writer.isBounded)
       throw new LimitExceeded(cbor.VALUE_DEPTH_MAX, 'levels of nesting');
   }
 

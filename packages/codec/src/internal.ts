@@ -1,6 +1,6 @@
 /** `@gaios/codec/internal`: for the other packages of Gaios. It may change in any release. */
 export { decodeArgumentExcept, decodeExcept, decodeLoggedState } from './decoding/decode.ts';
-export { encodeOwn, encodeParsed } from './encode.ts';
+export { encodeOwn, encodeParsed, encodeTree } from './encode.ts';
 export { Encoded } from './encoded.ts';
 export { KeyBudget } from './decoding/key-budget.ts';
 export { measurePinned } from './encode-pieces.ts';

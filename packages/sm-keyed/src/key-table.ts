@@ -6,7 +6,8 @@
  */
 
 import { hash } from 'node:crypto';
-import { digestOf, encodeRecord, STEP_BYTES } from './records.ts';
+import { digestOf } from './digest.ts';
+import { encodeRecord, STEP_BYTES } from './records.ts';
 
 /** A key is hashed once this many changes have passed it by. So few keys are left for `stateHash`, for which the group waits. */
 const QUIET_CHANGES = 20_000;

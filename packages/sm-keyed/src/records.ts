@@ -3,8 +3,7 @@
  * its length in four bytes, and `[key, state]` in Gaios's codec. Logs and checkpoints keep these bytes for good.
  */
 
-import { hash } from 'node:crypto';
-import { decodeState, encodeState, encodeValue } from '@gaios/codec';
+import { decodeState, encodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 
 export const FORMAT = 1;
@@ -12,9 +11,6 @@ export const FORMAT = 1;
 export const STEP_BYTES = 4 * 1024;
 const LENGTH_BYTES = 4;
 const EXACT = { exact: true };
-const TREE = { exact: true, bytesMax: 16 * 1024 * 1024 };
-/** The codec writes these bytes before an object that occurs twice. */
-const SHARED_TAG = Buffer.of(0xd8, 28);
 
 /** @throws GaiosError NOT_ENCODABLE, VALUE_TOO_LARGE */
 export const encodeRecord = (key: string, state: object): Uint8Array => {
@@ -75,16 +71,3 @@ export class RecordReader {
       throw new GaiosError('NOT_DECODABLE', 'the data of a KeyedStateMachine end within a record');
   }
 }
-
-/** Repeats each shared object, unless the state has a cycle or is too large. A load ends the sharing of a module's constant. */
-const withoutSharing = (record: Uint8Array): Uint8Array => {
-  try {
-    return Buffer.from(record).includes(SHARED_TAG) ? encodeValue(decodeState(record), TREE) : record;
-  } catch {
-    return record;
-  }
-};
-
-/** The first 32 bits of a record's SHA-256. Nodes of different releases compare it, so it must never change. */
-export const digestOf = (record: Uint8Array): number =>
-  Number(`0x${hash('sha256', withoutSharing(record)).slice(0, 8)}`) | 0;

@@ -86,21 +86,71 @@ test('keys share nothing, even if initial returns a constant', () => {
   ]);
 });
 
-test('a constant that apply stores before and after a load gives the same hash as in a replay', async () => {
-  const NO_LABELS = Object.freeze([]);
+const nested = (levels, wrap, innermost = 0) => Array.from({ length: levels }).reduce(wrap, innermost);
+const LOOP = { name: 'loop' };
+LOOP.next = new Map([[1, new Set([LOOP])]]);
+const NO_LABELS = Object.freeze([]);
+
+test.each([
+  ['nothing else', () => 0, NO_LABELS],
+  ['a cycle', (list) => list, NO_LABELS],
+  ['a cycle within the constant', () => 0, Object.freeze(LOOP)],
+  ['5,000 levels', () => nested(5_000, (inner) => [inner]), NO_LABELS],
+  ['more than 16 MiB', () => new Uint8Array(17 << 20), NO_LABELS],
+  ['2 ** 50 paths', () => nested(50, (inner) => [inner, inner], 'x'.repeat(50_000)), NO_LABELS],
+])('a load changes no hash of a state with a repeated constant and %s', async (_name, more, labels) => {
   class Labelled extends Lists {
     apply(list) {
-      list.items.push({ labels: NO_LABELS, at: new Date(5), bytes: Buffer.from('a') });
+      list.more ??= more(list);
+      list.items.push({ labels, at: new Date(5), bytes: Buffer.from('a') });
     }
   }
   const [replayed, restarted] = [new Labelled(), new Labelled()];
   add(replayed, 'a');
   await restarted.loadSnapshot(0, Readable.from([await save(replayed)]));
   for (let n = 0; n < 2; n++) {
+    const before = hashOf(replayed);
     for (const machine of [replayed, restarted]) add(machine, 'a');
+    expect(hashOf(replayed)).not.toBe(before);
     expect(hashOf(restarted)).toBe(hashOf(replayed));
-    expect(hashOf(await loaded(await save(replayed)))).toBe(hashOf(replayed));
+    expect(hashOf(await loaded(await save(replayed), 1 << 20))).toBe(hashOf(replayed));
   }
+});
+
+test('the hash of a state with a cycle tells its contents apart, and never changes', () => {
+  class Cyclic extends Lists {
+    apply(list, { item }) {
+      list.items.push(list, contents[item]);
+    }
+  }
+  const contents = [
+    [1],
+    [1, 1],
+    [[]],
+    [{}],
+    new Set([1]),
+    new Map([['a', 1]]),
+    new Map([[{ a: 1 }, 1]]),
+    new Map([[{ a: 2 }, 1]]),
+    { a: 1 },
+    { b: 1 },
+    new Date(1),
+    new Date(2),
+    Buffer.of(1),
+    Uint8Array.of(1),
+    Uint8Array.of(2),
+    [[[[1]]], [[[2]]]],
+    [[[[2]]], [[[1]]]],
+    nested(100, (inner) => [inner], 1),
+    nested(100, (inner) => [inner], 2),
+  ];
+  const hashes = contents.map((_content, item) => {
+    const machine = new Cyclic();
+    add(machine, 'a', item);
+    return hashOf(machine);
+  });
+  expect(new Set(hashes).size).toBe(contents.length);
+  expect(hashes[7]).toMatchInlineSnapshot(`"b0b00017"`);
 });
 
 test('a state with a cycle has a hash, and keeps its cycle in a load', async () => {
