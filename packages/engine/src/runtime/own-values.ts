@@ -6,8 +6,10 @@
 import { allocateUnsafe } from '../adapters/memory.ts';
 import { isBytes } from '../requests/validate-proposal.ts';
 
-export const ownValue = (value: Uint8Array, bytesMax: number): Uint8Array => {
-  if (!isBytes(value) || value.length > bytesMax) return value;
+export const ownValue = (value: Uint8Array, bytesMax: number): Uint8Array =>
+  isBytes(value) && value.length <= bytesMax ? copyOfValue(value) : value;
+
+export const copyOfValue = (value: Uint8Array): Uint8Array => {
   const copy = allocateUnsafe(value.length);
   copy.set(value);
   return copy;

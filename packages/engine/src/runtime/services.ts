@@ -60,7 +60,8 @@ export interface Services {
   drain(drainMs: number): Promise<void> | undefined;
   /**
    * Decides whether a user's values for one machine may be proposed. Returns undefined if they may at once. Throws or
-   * rejects if the machine refuses one, or if the group lacks the code that they need.
+   * rejects if the machine refuses one, or if the group lacks the code that they need. For a machine without
+   * `CHECK_VALUE`, the answer also holds for the further calls without options that join the call's run.
    */
   admit(
     group: ControlledGroup,
