@@ -86,3 +86,47 @@ test('a proposal that names no machine is refused, and one for 0 executes nothin
   expect(await cluster.complete(node.propose(0, value, 0))).toMatchObject({ result: undefined });
   expect(await state()).toEqual({ all: [] });
 });
+
+const outcomesOf = (calls) =>
+  cluster.complete(Promise.all(calls.map((call) => resultOf(call).catch(({ code }) => code))));
+
+test('each value of a turn is checked, also if the check is synchronous', async () => {
+  class CheckedAtOnce extends Numbers {
+    smId = 3;
+    [CHECK_VALUE](value: Uint8Array) {
+      return value[0] === 0 ? 'it is 0' : undefined;
+    }
+  }
+  node.addStateMachine(0, new CheckedAtOnce());
+  const calls = [1, 0, 2].map((number) => node.propose(0, Uint8Array.of(number), 3));
+  expect(await outcomesOf(calls)).toEqual([{ all: [1] }, 'INVALID_ARGUMENT', { all: [1, 2] }]);
+});
+
+test('a call does not join an open run past a held call, or after close', async () => {
+  const propose = (smId) => node.propose(0, Uint8Array.of(1), smId);
+  const [, held, behind] = await cluster.complete(Promise.all([1, 2, 1].map(propose)));
+  expect(behind.instanceId - held.instanceId || behind.batchIndex - held.batchIndex).toBeGreaterThan(0);
+
+  const before = propose(1);
+  const closed = node.close();
+  expect(await outcomesOf([before, propose(1)])).toEqual([{ all: [1, 1, 1] }, 'CLOSED']);
+  await cluster.complete(closed);
+});
+
+test('the calls of a run have their own values and contexts', async () => {
+  const buffer = Buffer.alloc(1);
+  const targets = [1, new SMCtx(1), 1, new SMCtx(1)];
+  const calls = targets.map((target, at) => node.propose(0, buffer.fill(at + 1), target));
+  buffer.fill(0);
+  const results = [[1], [1, 2], [1, 2, 3], [1, 2, 3, 4]].map((all) => ({ all }));
+  expect(await outcomesOf(calls)).toEqual(results);
+  expect([targets[1].result, targets[3].result]).toEqual([results[1], results[3]]);
+});
+
+test('a batchCount that is lowered in a turn ends the open run', async () => {
+  const propose = () => node.propose(0, Uint8Array.of(1), 1);
+  const calls = Array.from({ length: 4 }, propose);
+  node.setBatchCount(0, 2);
+  const [first, , , , late] = await cluster.complete(Promise.all([...calls, propose()]));
+  expect(late.instanceId).toBeGreaterThan(first.instanceId);
+});
