@@ -52,7 +52,8 @@ export const encodeCoalesced = (message: CoalescedMessage): Uint8Array => {
   const isAccept = message.kind === 'CoalescedAccept';
   const steps = isAccept ? message.proposals : message.votes;
   const proposer = isAccept ? undefined : storageId.encode(message.proposer);
-  const [narrow, wide] = [4 * steps.length, 8 * steps.length];
+  const narrow = 4 * steps.length;
+  const wide = 2 * narrow;
   let size = 2 * fieldBytes(narrow) + 3 * fieldBytes(wide) + fieldBytes(proposer?.length ?? narrow);
   if (isAccept) for (const { step } of message.proposals) size += fieldBytes(step.value.length);
   const bytes = Buffer.allocUnsafe(2 + varintBytes(size) + size);

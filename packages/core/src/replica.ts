@@ -201,7 +201,7 @@ export class Replica implements ReplicaInputs {
     if (state === undefined) this.#learner.advance();
   }
 
-  clock(nowMs: number, wallMs: number): void {
+  clock(nowMs: number, wallMs = 0): void {
     this.state.nowMs = nowMs;
     this.state.wallMs = wallMs;
   }

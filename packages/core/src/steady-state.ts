@@ -148,7 +148,7 @@ export class SteadyState implements ReplicaSteps {
     const { pipeline, pending } = this.#parts;
     const { ports, tuning } = this.#options;
     const proposals = pending.allFor(ballot, Math.min(tuning.batchBytes, bytesMax), tuning.batchCount);
-    const [first] = proposals;
+    const first = proposals.at(0);
     if (first === undefined || !pipeline.follows(first.seq)) return undefined;
     const timeMs = pipeline.stamp();
     if (timeMs === undefined) return undefined;

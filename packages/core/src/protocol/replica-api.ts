@@ -261,8 +261,8 @@ export interface ReplicaSteps {
 
 export interface ReplicaInputs {
   readonly steps: ReplicaSteps;
-  /** Call this first in each turn, with the monotonic clock and the wall clock. */
-  clock(nowMs: number, wallMs: number): void;
+  /** Call this first in each turn, with the monotonic clock. Only a replica without `timestamps` needs the wall clock. */
+  clock(nowMs: number, wallMs?: number): void;
   /** Handles a message. Returns whether `take` may have effects to return, which is not the case for most votes. */
   receive(from: Speaker, message: Message, historyId: number): boolean;
   /** Adds proposals that must share an instance. Returns the seq of the first; the others follow it. */

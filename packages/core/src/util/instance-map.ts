@@ -97,7 +97,8 @@ export class InstanceMap<T> implements Iterable<[number, T]> {
    */
   #from(instanceId: number): number {
     const ids = this.#otherIds;
-    let [from, to] = [0, ids.length];
+    let from = 0;
+    let to = ids.length;
     if (to === 0 || instanceId > (ids[to - 1] as number)) return to;
     // Before the binary search, try the index that the instance has if the ids are consecutive.
     const likely = instanceId - (ids[0] as number);

@@ -10,7 +10,7 @@ const setUp = (
   told: string[] = [],
 ): { guarded: GuardedReplica; broken: unknown[]; turn: { turn: number } } => {
   const broken: unknown[] = [];
-  const turn = { turn: 1, nowMs: 10, wallMs: 20, begin: () => void told.push('begins') };
+  const turn = { turn: 1, nowMs: 10, begin: () => void told.push('begins') };
   const guard: ReplicaGuard = {
     entering: () => void told.push('enters'),
     stop: (error) => void broken.push(error),

@@ -24,7 +24,6 @@ import type {
 interface Turns {
   readonly turn: number;
   readonly nowMs: number;
-  readonly wallMs: number;
   /** Begins a turn unless one has begun. Called before an input is passed to the replica. */
   begin(): void;
 }
@@ -270,9 +269,9 @@ export class GuardedReplica {
   }
 
   #tellTime(): void {
-    const { turn, nowMs, wallMs } = this.#turns;
+    const { turn, nowMs } = this.#turns;
     if (turn === this.#clockedTurn) return;
     this.#clockedTurn = turn;
-    this.#replica.clock(nowMs, wallMs);
+    this.#replica.clock(nowMs);
   }
 }

@@ -28,10 +28,10 @@ export class OwnProposals {
   }
 
   take(): { readonly done: readonly number[]; readonly early: readonly number[] } {
-    const [done, early] = [this.#done, this.#early];
+    const taken = { done: this.#done, early: this.#early };
     this.#done = NONE;
     this.#early = NONE;
-    return { done, early };
+    return taken;
   }
 
   executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {

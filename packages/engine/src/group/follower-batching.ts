@@ -71,7 +71,8 @@ export class FollowerBatching implements Due {
     const { clock, deadlines, driver } = this.#shared;
     if (this.#group.calls > 0) this.#calledMs = driver.nowMs;
     if (this.#bytes === 0) return executor.run();
-    const [bytes, beganMs] = [this.#bytes, clock.monotonicMs()];
+    const bytes = this.#bytes;
+    const beganMs = clock.monotonicMs();
     this.#bytes = 0;
     deadlines.remove(this);
     executor.run();

@@ -37,7 +37,8 @@ export class RecordLayer {
   /** The index of the first record whose instance is not below `id`; `size` if there is none. */
   indexFrom(id: number): number {
     const ids = this.#ids;
-    let [from, to] = [0, ids.length];
+    let from = 0;
+    let to = ids.length;
     if (to === 0 || id > ids[to - 1]!) return to;
     // The index if the instances have no gaps.
     const likely = id - ids[0]!;
