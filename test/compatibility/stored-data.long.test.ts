@@ -18,6 +18,7 @@ import { expectMachines } from './machines-checks.ts';
 import { expectDatedMap, startMap } from './map-archive.ts';
 import { expectPrices } from './prices-archive.ts';
 import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
+import { expectReceipts } from './receipts-archive.ts';
 import { expectSafes } from './safes-checks.ts';
 import { expectBoards } from './boards-archive.ts';
 import { expectTally } from './tally-archive.ts';
@@ -320,6 +321,11 @@ const expectByKind = {
   async boards(folder, written) {
     await adopt(folder, written);
     await expectBoards(folder, written);
+  },
+
+  async receipts(folder, written) {
+    await adopt(folder, written);
+    await expectReceipts(folder, written);
   },
 
   async kv(folder, written) {

@@ -28,6 +28,7 @@ import {
   until,
 } from './processes.ts';
 import { writePrices, writePricesBackup } from './prices-archive.ts';
+import { writeReceipts } from './receipts-archive.ts';
 import { buildRelease } from './release.ts';
 import { writeSafes, writeSafesBackup } from './safes-archive.ts';
 import { writeTags, writeTagsLogArchive } from './tags-archive.ts';
@@ -308,6 +309,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'words-dispute': (folder) => writeWordsDispute(checkout, folder),
   'tally-log-archive': (folder) => writeTally(checkout, folder),
   boards: (folder) => writeBoards(checkout, folder),
+  receipts: (folder) => writeReceipts(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 for (const path of names.flatMap((name) => ['gz', 'xz'].map((end) => join(target, `${name}.tar.${end}`))))
