@@ -211,7 +211,10 @@ describe('a node that was away while the others deleted their log', () => {
     await world.cluster.waitForConvergence();
     const newest = (nodeId: number): number =>
       world.cluster.node(nodeId).listCheckpoints(0).at(-1)?.instanceId ?? 0;
-    expect(newest(3)).toBeGreaterThan(Math.max(newest(1), newest(2)));
+    // A follower executes several instances together, so node 3 may need a later instance for its next checkpoint.
+    await world.cluster.advance(1_000);
+    await world.propose(3, 1);
+    await world.cluster.until('node 3 has the newest', () => newest(3) > Math.max(newest(1), newest(2)));
     const files = world.cluster.volume(3);
     world.cluster.loseDisk(3);
     files.copyTo(world.cluster.volume(3));
