@@ -1,6 +1,6 @@
 /** The handshake without sockets: what proves an identity, and what does not. */
 
-import { createSecretKey } from 'node:crypto';
+import { createSecretKey, randomBytes } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { Handshake, type HandshakeOptions, type HandshakeStep } from './handshake.ts';
 import { commonVersion, decodeHello, type Hello, type Role } from './hello.ts';
@@ -31,7 +31,7 @@ function side(
       commits: 0,
       session: 'ab'.repeat(16),
       auth: 'psk',
-      nonce: Buffer.alloc(32, Math.floor(Math.random() * 256)).toString('hex'),
+      nonce: randomBytes(32).toString('hex'),
       ...own,
     },
   });
