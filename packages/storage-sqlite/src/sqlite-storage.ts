@@ -45,6 +45,11 @@ export interface SqliteStorageOptions {
   readonly synchronous?: Synchronous;
   /** The thread in which the store runs. Default `main`; see `threadDefault` for the reason. */
   readonly thread?: 'main' | 'worker';
+  /**
+   * Whether `commitNow` may write. Default false, because a node would then write past any wrapper around `commit`, such as
+   * one that encrypts the values. A node sets it for the store that it opens itself.
+   */
+  readonly commitsOnTheSpot?: boolean;
   /** Draws the storage id of an empty folder. Default: the system's random bytes. */
   readonly random?: Random;
   /** Page size of a new database, bytes: a power of two from 512 to 65536. Default 4096, the unit of most disks. */
@@ -89,6 +94,7 @@ export class SqliteLogStorage implements LogStorage {
   readonly #folder: string;
   readonly #backend: Backend;
   readonly #queue: CommitQueue;
+  readonly #commitsOnTheSpot: boolean;
   readonly #endBallast: (() => Promise<void>) | undefined;
   #closed: Promise<void> | undefined;
   /** The end of the last purge. One that is under way has begun too early for a later call. */
@@ -98,9 +104,10 @@ export class SqliteLogStorage implements LogStorage {
     backend: Backend,
     folder: string,
     replaced: ReplacedDisk | undefined,
-    isDurable: boolean,
+    { synchronous, commitsOnTheSpot = false }: SqliteStorageOptions,
   ) {
-    this.#endBallast = isDurable ? keepBallast(folder) : undefined;
+    this.#endBallast = synchronous === 'off' ? undefined : keepBallast(folder);
+    this.#commitsOnTheSpot = commitsOnTheSpot;
     this.#folder = folder;
     this.#backend = backend;
     this.#queue = new CommitQueue(backend);
@@ -123,12 +130,7 @@ export class SqliteLogStorage implements LogStorage {
     const backend = inWorker ? await WorkerBackend.open(engineOptions) : new MainThreadBackend(engineOptions);
     try {
       const { folder, identity } = folderPaths(options.dataDir);
-      return new SqliteLogStorage(
-        backend,
-        folder,
-        readFolderIdentity(identity)?.replaced,
-        options.synchronous !== 'off',
-      );
+      return new SqliteLogStorage(backend, folder, readFolderIdentity(identity)?.replaced, options);
     } catch (error) {
       // The caller gets no store to close, so the folder would stay locked.
       await backend.close().catch(() => {});
@@ -158,6 +160,7 @@ export class SqliteLogStorage implements LogStorage {
   }
 
   commitNow(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): boolean {
+    if (!this.#commitsOnTheSpot) return false;
     const isRefused = (this.#closed ?? this.#queue.failure ?? firstInvalid(writes)) !== undefined;
     return !isRefused && this.#queue.now(writes, nodeRecord);
   }

@@ -28,6 +28,7 @@ function makeFixture(options: { thread: Thread; journalBytesMax?: number }): Sto
         nodeId,
         ...options,
         synchronous: 'off',
+        commitsOnTheSpot: true,
       });
       opened.push(storage);
       return storage;

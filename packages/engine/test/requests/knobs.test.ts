@@ -61,6 +61,20 @@ describe('settings at run time', () => {
     expect(clock.monotonicMs() - between).toBeGreaterThanOrEqual(200);
   });
 
+  test('with setBatchDelayMs, the calls of one turn fill up a batch that waits', async () => {
+    await start();
+    const { clock } = cluster;
+    leader().setBatchDelayMs(0, 200);
+    leader().setBatchCount(0, 20);
+    const before = clock.monotonicMs();
+    const waiting = Array.from({ length: 12 }, () => leader().propose(0, text('x'), COUNTER));
+    await cluster.advance(10);
+    const later = await instancesOf(28);
+    const [first] = await Promise.all(waiting);
+    expect(later.map((id) => id - first!.instanceId)).toEqual([...Array(8).fill(0), ...Array(20).fill(1)]);
+    expect(clock.monotonicMs() - before).toBeLessThan(200);
+  });
+
   test('setTimeoutMs sets the timeout of calls that name none', async () => {
     await start();
     const node = leader();

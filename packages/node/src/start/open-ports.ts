@@ -101,6 +101,7 @@ const storageOptions = ({
   dataDir,
   synchronous,
   thread: largeValueMode ? 'worker' : 'main',
+  commitsOnTheSpot: true,
   ifMoved: ifMoved === 'rebuild' ? 'replace' : ifMoved,
 });
 

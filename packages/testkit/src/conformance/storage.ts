@@ -273,6 +273,18 @@ function commits(test: Test): void {
     await assertRecords(storage, 2, [record(1, { ballot: 47 })]);
   });
 
+  test('commits on the spot only durably, and never ahead of a pending commit', async (fixture, storage) => {
+    const writesAt = (ballot: number): GroupWrite[] => [{ groupIdx: 0, records: [record(1, { ballot })] }];
+    if (storage.commitNow?.(writesAt(1)) !== true) await storage.commit(writesAt(1));
+    await fixture.crash(storage);
+    const next = await fixture.open({ nodeId });
+    await assertRecords(next, 0, [record(1, { ballot: 1 })]);
+    const pending = next.commit(writesAt(2));
+    if (next.commitNow?.(writesAt(3)) !== true) await next.commit(writesAt(3));
+    await pending;
+    await assertRecords(next, 0, [record(1, { ballot: 3 })]);
+  });
+
   test('applies the writes of one commit in order', async (_fixture, storage) => {
     await storage.commit([
       { groupIdx: 0, meta: meta({ promised: 1 }), records: [record(1, { ballot: 1 })] },
