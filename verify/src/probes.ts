@@ -3,6 +3,7 @@
 import { copyProbes } from './bytes/copy-probes.ts';
 import { batchingProbes } from './bytes/batching-probes.ts';
 import { holdProbes } from './bytes/hold-probes.ts';
+import { lateLockProbes } from './bytes/late-lock-probes.ts';
 import { loadProbes } from './bytes/load-probes.ts';
 import { byteProbes } from './bytes/probes.ts';
 import { stepProbes } from './bytes/step-probes.ts';
@@ -35,6 +36,7 @@ export const probes = {
   ...stepProbes,
   ...copyProbes,
   ...loadProbes,
+  ...lateLockProbes,
   ...holdProbes,
   ...batchingProbes,
   ...valueTypeProbes,

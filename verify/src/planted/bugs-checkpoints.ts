@@ -9,6 +9,7 @@ import {
   checkpoint,
   core,
   engine,
+  probe,
   typedProbe,
   scheduled,
   type ByArchive,
@@ -136,7 +137,7 @@ export const checkpointBugs = {
         replace: 'if (machine.instanceId < 0)',
       },
     ],
-    detectors: [shipping],
+    detectors: [probe('lateLock')],
   },
   'chunk-not-verified': {
     rule: 'checkpoint',

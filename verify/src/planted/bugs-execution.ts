@@ -350,7 +350,11 @@ export const executionBugs = {
     'once',
     'a client is forgotten after 10,000 others',
     { by: 'bytes', name: 'request-ids', given: oneVoter },
-    { file: engine('request-ids/request-table'), find: 'clusterVersion < 2', replace: 'clusterVersion < 3' },
+    {
+      file: engine('request-ids/request-table'),
+      find: 'clusterVersion < 2',
+      replace: 'clusterVersion < Infinity',
+    },
   ),
   'hour-by-agreed-time': bug(
     'once',

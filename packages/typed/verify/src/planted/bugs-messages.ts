@@ -120,7 +120,9 @@ export const messageBugs = {
       {
         file: backups('backups/cut'),
         find: 'source.checkpoint(group.groupIdx, { marked: moment })',
-        replace: 'source.checkpoint(group.groupIdx, moment && { local: true })',
+        // Each checkpoint takes a while, so that messages pass between two of them.
+        replace:
+          'sleep(this.#options.clock ?? systemClock, 50).then(() => source.checkpoint(group.groupIdx, moment && { local: true }))',
       },
       {
         file: backups('backups/cut'),
