@@ -106,6 +106,8 @@ export interface ByVersions extends BySeeds {
 export interface ByArchive extends BySeeds {
   readonly by: 'archive';
   readonly name: 'archive' | 'archive-skip' | 'archive-fork';
+  /** Fixed faults in place of drawn ones. */
+  readonly schedule?: readonly Fault[];
 }
 
 /** Simulation of a replica whose state is changed: `pnpm sim --workload fork`. */

@@ -304,7 +304,10 @@ export const archiveBugs = {
   'own-clock-promises': bug(
     'archive',
     "the archive promises the time of its writer's clock",
-    { ...archive, given: { voters: 3, learners: 0, spares: 0, groups: 2 } },
+    {
+      ...archive,
+      schedule: [{ kind: 'wallJump', atMs: 4_000, durationMs: 2_000, nodes: [1], amount: 3_600_000 }],
+    },
     {
       file: backups('archive/surveyor'),
       find: 'if (liveness.clusterClock.isConfirmed(voters, own)) return liveness.seen.stampMs(own, own.wallMs);',

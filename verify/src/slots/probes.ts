@@ -4,7 +4,7 @@ import { GaiosError, type ExecuteContext, type SlotPage } from '@gaios/sm-base';
 import { violated } from '@gaios/testkit-base/internal';
 import { repairOf } from 'gaios/node/internal';
 import { TestCluster } from '../link/typed-link.ts';
-import { expectEqual, onCluster } from '../harness/probe.ts';
+import { endOf, expectEqual, onCluster } from '../harness/probe.ts';
 import { SlotChecker } from './checker.ts';
 import { encode, GROUPS, IndexedLists, KEYS, Lists, LISTS, slotOf } from './lists.ts';
 import { runRestore } from './restore.ts';
@@ -87,6 +87,15 @@ const checkRepairedOwner = async (cluster: TestCluster): Promise<void> => {
 
   // The first calls come before the groups have compared their slots.
   for (const id of ['early', 'late']) {
+    // A search for the owner may find group 2, so this call goes to group 1, like that of a caller who knows only the old place.
+    const stale = cluster
+      .node(1)
+      .propose(1, encode(key, `${id} stale`), LISTS, { place: { slot: 1, epoch: 0 } });
+    expectEqual(
+      `the ${id} call to the old owner`,
+      await endOf(() => cluster.complete(stale)),
+      'SLOT_CONFLICT',
+    );
     await unlessDisputed(read(1));
     await unlessDisputed(write(1, id));
     await cluster.advance(10_000);

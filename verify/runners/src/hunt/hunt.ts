@@ -196,7 +196,9 @@ const hunters = {
   },
   archive: (by: ByArchive, limits: HuntLimits) => {
     const { draw, run } = workloads[by.name];
-    return byWorkload<ByArchive>(draw, (scenario) => run(scenario))(by, limits);
+    return byWorkload<ByArchive>(draw, (scenario, { schedule: faults = scenario.faults }) =>
+      run({ ...scenario, faults }),
+    )(by, limits);
   },
   leftovers: (by: ByLeftovers, limits: HuntLimits) =>
     byWorkload<ByLeftovers>(workloads[by.name].draw, (scenario) =>

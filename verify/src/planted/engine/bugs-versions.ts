@@ -132,8 +132,8 @@ export const versionBugs = {
     probe('valueTypes'),
     {
       file: 'packages/checkpoint/src/creation/value-type.ts',
-      find: 'if (clusterVersion >= 3)',
-      replace: 'if (clusterVersion >= 4)',
+      find: 'asPlain(value) : asBuffer(value);',
+      replace: 'asPlain(value) : asPlain(value);',
     },
   ),
   'old-value-gets-new-type': bug(

@@ -51,7 +51,7 @@ export const purgeBugs = {
   'purge-drops-outcomes': bug(
     'purges',
     'a purge drops outcomes that the sender has not confirmed',
-    busyBank,
+    probe('lateEmptyDelivery'),
     {
       file: machine('strict/inbox'),
       find: 'sender.unconfirmed.slice(Math.max(0, at))',

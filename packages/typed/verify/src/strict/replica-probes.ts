@@ -1,7 +1,8 @@
 /** Rules of strict machines that no run of the simulator would show reliably, checked on one replica. */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import { nonceOf, replicaOf, type MachineReplica } from '@gaios/machine';
+import { resultOf } from '@gaios/handles/internal';
+import { nonceOf, replicaOf, type MachineReplica, type Message } from '@gaios/machine';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { endOf, expectEqual, onSqlite, withoutPromiseHooks } from '@gaios/verify/harness/probe';
 import { BrokenMigration, First, Second, StrictLog, WithoutEffects } from './subject.ts';
@@ -51,6 +52,22 @@ export const strictReplicaProbes = {
       [call(), log.call('count'), call()],
       ['failed', 1, 'failed'],
     );
+  },
+
+  /** The empty delivery of a purge arrives after a later delivery, whose outcome it does not confirm. */
+  lateEmptyDelivery: (): void => {
+    const log = new StrictLog(new First());
+    const from = { groupIdx: 1, smId: 1, life: 0 };
+    const idOf = (number: number): string => `${'a'.repeat(32)}-${number}`;
+    const deliver = (previous: string, number: number, ids: readonly string[]): unknown => {
+      const messages = ids.map((id): Message => [id, 'none', encodeValue(undefined), 1]);
+      const entry = { kind: 'delivery', version: 1, from, previous, number, messages } as const;
+      const { status, value } = log.bytes(log.encode(entry));
+      return Object.keys(resultOf('delivery', status, value) as object);
+    };
+    deliver('', 1, [idOf(1)]);
+    deliver('', 1, []);
+    expectEqual('the receipt of the next message', deliver(idOf(1), 2, [idOf(2)]), ['outcomes']);
   },
 
   ownErrors: async (): Promise<void> => {
