@@ -77,11 +77,14 @@ class Rig {
   readonly driver: Driver;
   failed: unknown;
   isFast = false;
+  thrown: Error | undefined;
 
   constructor(limits = { payloadBytesMax: 1000, bulkBytes: 200 }) {
     const storage = {
-      commitNow: (writes: readonly GroupWrite[]) =>
-        this.isFast && this.happened.push(`commit of ${writes.length} on the spot`) > 0,
+      commitNow: (writes: readonly GroupWrite[]) => {
+        if (this.thrown !== undefined) throw this.thrown;
+        return this.isFast && this.happened.push(`commit of ${writes.length} on the spot`) > 0;
+      },
       commit: (writes: readonly GroupWrite[]) =>
         new Promise<void>((resolve, reject) => {
           this.happened.push(
@@ -302,4 +305,11 @@ test('on a fast disk, the votes leave right after the commit, and a further comm
     'next round',
     'commit of 1 on the spot',
   ]);
+});
+
+test('a storage that throws has failed, and no vote leaves', async () => {
+  const rig = new Rig();
+  rig.thrown = new Error('the disk is gone');
+  expect(await rig.turn([rig.group(1), { write: write(1), sends: [send(2, ask, 1)] }])).toEqual([]);
+  expect(rig.failed).toBe(rig.thrown);
 });

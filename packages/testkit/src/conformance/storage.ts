@@ -50,6 +50,7 @@ export function storageConformance(
     metas(test);
     records(test);
     commits(test);
+    commitsNow(test);
     drops(test);
     nodeRecords(test);
     repairs(test);
@@ -273,18 +274,6 @@ function commits(test: Test): void {
     await assertRecords(storage, 2, [record(1, { ballot: 47 })]);
   });
 
-  test('commits on the spot only durably, and never ahead of a pending commit', async (fixture, storage) => {
-    const writesAt = (ballot: number): GroupWrite[] => [{ groupIdx: 0, records: [record(1, { ballot })] }];
-    if (storage.commitNow?.(writesAt(1)) !== true) await storage.commit(writesAt(1));
-    await fixture.crash(storage);
-    const next = await fixture.open({ nodeId });
-    await assertRecords(next, 0, [record(1, { ballot: 1 })]);
-    const pending = next.commit(writesAt(2));
-    if (next.commitNow?.(writesAt(3)) !== true) await next.commit(writesAt(3));
-    await pending;
-    await assertRecords(next, 0, [record(1, { ballot: 3 })]);
-  });
-
   test('applies the writes of one commit in order', async (_fixture, storage) => {
     await storage.commit([
       { groupIdx: 0, meta: meta({ promised: 1 }), records: [record(1, { ballot: 1 })] },
@@ -305,6 +294,49 @@ function commits(test: Test): void {
     await storage.commit([{ groupIdx: 0, records: [view, record(2, { value: Buffer.from('text') })] }]);
     await assertRecords(storage, 0, [view, record(2, { value: Buffer.from('text') })]);
     assert.equal(buffer[63], 63, 'the buffer stays with its owner');
+  });
+}
+
+/** Commits as a node does: with `commitNow`, and with `commit` if the store has no such method or declines. */
+async function commitLikeNode(
+  storage: LogStorage,
+  writes: readonly GroupWrite[],
+  nodeRecord?: Uint8Array,
+): Promise<void> {
+  const isDurable = storage.commitNow === undefined ? false : storage.commitNow(writes, nodeRecord);
+  assert.equal(typeof isDurable, 'boolean', 'commitNow must return true or false');
+  if (!isDurable) await storage.commit(writes, nodeRecord);
+}
+
+function commitsNow(test: Test): void {
+  test('commitNow, if it returns true, has stored and counted all that commit would', async (fixture, storage) => {
+    const old = [0, 1].map((groupIdx) => ({ groupIdx, meta: meta({}), records: [record(1), record(2)] }));
+    await commitLikeNode(storage, old);
+    const kept = meta({ promised: 9, chosenUpTo: 2, minChosen: 2 });
+    const writes: GroupWrite[] = [
+      { groupIdx: 0, meta: kept, records: [record(3)], deleteBelow: 2 },
+      { groupIdx: 1, drop: true },
+    ];
+    await commitLikeNode(storage, writes, Uint8Array.of(7));
+    assert.equal(storage.commits, 2);
+    await fixture.crash(storage);
+    const next = await fixture.open({ nodeId });
+    assert.equal(next.commits, 2);
+    assert.deepEqual(await allMetas(next), [plainMeta(0, kept)]);
+    await assertRecords(next, 0, [record(2), record(3)]);
+    await assertRecords(next, 1, []);
+    assert.equal(hex(await next.nodeRecord()), '07');
+  });
+
+  test('commitNow never overtakes a pending commit', async (_fixture, storage) => {
+    const writesAt = (ballot: number): GroupWrite[] => [{ groupIdx: 0, records: [record(1, { ballot })] }];
+    await Promise.all([storage.commit(writesAt(1)), commitLikeNode(storage, writesAt(2))]);
+    await assertRecords(storage, 0, [record(1, { ballot: 2 })]);
+  });
+
+  test('commitNow returns false once the store is closed', async (_fixture, storage) => {
+    await storage.close();
+    assert.equal(storage.commitNow?.([{ groupIdx: 0, records: [record(1)] }]) ?? false, false);
   });
 }
 
@@ -394,7 +426,8 @@ async function randomCommits(fixture: StorageFixture, opened: LogStorage): Promi
   let storage = opened;
   for (let round = 0; round < 40; round++) {
     const writes = Array.from({ length: 1 + random.below(4) }, () => randomWrite(random));
-    await Promise.all(writes.map((write) => storage.commit([write])));
+    if (round % 3 === 0) await commitLikeNode(storage, writes);
+    else await Promise.all(writes.map((write) => storage.commit([write])));
     for (const write of writes) applyToModel(model, write);
     if (round % 10 === 9) {
       await (random.chance(0.5) ? storage.close() : fixture.crash(storage));

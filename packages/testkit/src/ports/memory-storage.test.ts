@@ -2,11 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import type { GroupMeta, LogStorage } from '@gaios/sm-base';
 import { MemoryDisk } from './memory-disk.ts';
 import { MemoryLogStorage } from './memory-storage.ts';
-import { storageConformance } from '../conformance/storage.ts';
+import { storageConformance, type StorageFixture } from '../conformance/storage.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
-storageConformance('memory', { describe, it }, () => {
-  const disk = new MemoryDisk();
+const fixtureOf = (disk: MemoryDisk): Promise<StorageFixture> => {
   const crash = (): Promise<void> => Promise.resolve(disk.crash());
   return Promise.resolve({
     open: (options) => MemoryLogStorage.open(disk, options),
@@ -14,7 +13,12 @@ storageConformance('memory', { describe, it }, () => {
     damageValue: (groupIdx, instanceId) => Promise.resolve(disk.damage(groupIdx, instanceId)),
     dispose: crash,
   });
-});
+};
+
+storageConformance('memory', { describe, it }, () => fixtureOf(new MemoryDisk()));
+storageConformance('memory, on the spot', { describe, it }, () =>
+  fixtureOf(Object.assign(new MemoryDisk(), { onTheSpotMs: 1 })),
+);
 
 const meta = (promised: number): GroupMeta => ({
   promised,
