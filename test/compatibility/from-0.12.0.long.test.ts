@@ -99,6 +99,8 @@ needs('git')(
     };
     const purge = async (nodeId) => {
       await served.admin(['ready', '--for-restart', '--wait', 120]);
+      // A purge erases results, so a call that the last restart has left in doubt must have been repeated by now.
+      await progress();
       await served.admin(['purge'], [nodeId]);
       await progress();
     };

@@ -8,7 +8,9 @@ import { thisCheckout, Version } from '../src/worlds/version.ts';
 
 const [name, commit] = Object.entries(COMMITS).at(-1);
 const seedsFrom = (first, length) => Array.from({ length }, (_, at) => first + at);
-const seeds = [...seedsFrom(20_001, 24), ...seedsFrom(1_001, share(0, 200))];
+/** After all disks have stalled, one handle has a backlog, and the links are narrow. */
+const BACKLOG_SEED = 1_799_566_439_392;
+const seeds = [BACKLOG_SEED, ...seedsFrom(20_001, 24), ...seedsFrom(1_001, share(0, 200))];
 const version = new Version({ name: 'this checkout', checkout: thisCheckout });
 let release;
 

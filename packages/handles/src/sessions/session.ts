@@ -43,10 +43,13 @@ interface Slot {
 const REPLY_DECAY = 0.99;
 
 /**
- * A machine on bytes gets the wide window only while its replies take no longer than this, ms. On a slow machine, more values in the
- * log would only make the group's reads wait longer.
+ * A machine on bytes gets only so much of the wide window that its replies take no longer than this, ms. On a slow machine or
+ * link, more values in the log would only make the group's other calls wait longer.
  */
 const QUICK_REPLY_MS = 250;
+/** Nor may they take more than this much longer than the quickest reply so far, ms. */
+const QUEUE_MS = 100;
+const TIMED_EVERY = 16;
 
 /** Whether a reply shows what has become of the command, and not only of one copy. */
 const isRecorded = ({ status }: Reply): boolean => status !== 'expired' && status !== 'early';
@@ -82,7 +85,13 @@ export class Session implements Sender {
   #replyBytes: number | undefined;
   /** One command at a time is timed, which saves reading the clock for each. */
   #timed: { readonly slot: Slot; readonly sentMs: number } | undefined;
-  #isSlow = false;
+  /**
+   * How many commands may be under way, judging by the time of replies. It at most doubles with a timed reply, since a backlog
+   * that left all at once would fill the log and the links again.
+   */
+  #room = WIDE_WINDOW;
+  /** The time that a reply may take. */
+  #quickMs = QUICK_REPLY_MS;
   /** A slot has to be sent again. Nothing is sent until no attempt is under way and the backoff is over. */
   #mustRepeat = false;
   /** The slots that are to be sent again now, as soon as the order admits each. */
@@ -162,9 +171,16 @@ export class Session implements Sender {
       return false;
     const count = this.#nextNumber - this.#floor();
     if (count < SESSION_WINDOW) return true;
-    if (this.#isSlow) return false;
+    // A reply that is still missing may be late already. The clock is read only for every so many commands.
+    if (this.#nextNumber % TIMED_EVERY === 0 && this.#timedMs() > this.#quickMs) this.#room = SESSION_WINDOW;
+    if (count >= this.#room) return false;
     const keptBytes = this.isOrdered ? 0 : count * (this.#replyBytes ?? Infinity);
     return count < this.#window && Math.max(this.#bytesUnderWay, keptBytes) <= WIDE_WINDOW_BYTES;
+  }
+
+  /** How long ago the timed command was sent, or 0 if there is none. */
+  #timedMs(): number {
+    return this.#timed === undefined ? 0 : this.#clock.monotonicMs() - this.#timed.sentMs;
   }
 
   /** Whether a command with this number and floor can run only after those in doubt, or else makes them void. */
@@ -292,7 +308,10 @@ export class Session implements Sender {
   #settle(slot: Slot, reply: Reply | undefined, error?: unknown): void {
     slot.isUnderWay = false;
     if (this.#timed?.slot === slot) {
-      this.#isSlow = this.#clock.monotonicMs() - this.#timed.sentMs > QUICK_REPLY_MS;
+      const tookMs = this.#timedMs();
+      this.#quickMs = Math.min(this.#quickMs, tookMs + QUEUE_MS);
+      const room = this.#room * Math.min(2, this.#quickMs / tookMs);
+      this.#room = Math.min(Math.max(SESSION_WINDOW, Math.floor(room)), WIDE_WINDOW);
       this.#timed = undefined;
     }
     this.#bytesUnderWay -= slot.call.argument.length;
