@@ -71,7 +71,7 @@ describe('settings at run time', () => {
     await cluster.advance(10);
     const later = await instancesOf(28);
     const [first] = await Promise.all(waiting);
-    expect(later.map((id) => id - first!.instanceId)).toEqual([...Array(8).fill(0), ...Array(20).fill(1)]);
+    expect(later.map((id) => id - first.instanceId)).toEqual([...Array(8).fill(0), ...Array(20).fill(1)]);
     expect(clock.monotonicMs() - before).toBeLessThan(200);
   });
 
