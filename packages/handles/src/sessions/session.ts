@@ -183,6 +183,16 @@ export class Session implements Sender {
     return this.#timed === undefined ? 0 : this.#clock.monotonicMs() - this.#timed.sentMs;
   }
 
+  /** The timed command has ended. One without a reply, such as a cancelled one, does not show that the machine is quick. */
+  #resize(tookMs: number, hasReply: boolean): void {
+    if (tookMs > QUICK_REPLY_MS) this.#room = SESSION_WINDOW;
+    else if (hasReply) {
+      this.#quickMs = Math.min(this.#quickMs, tookMs + QUEUE_MS);
+      const room = Math.floor(this.#room * Math.min(2, this.#quickMs / tookMs));
+      this.#room = Math.min(Math.max(SESSION_WINDOW, room), WIDE_WINDOW);
+    }
+  }
+
   /** Whether a command with this number and floor can run only after those in doubt, or else makes them void. */
   #follows({ upTo }: CommandsInDoubt, number: number, floor: number): boolean {
     return (this.isOrdered ? number : floor) > upTo;
@@ -308,10 +318,7 @@ export class Session implements Sender {
   #settle(slot: Slot, reply: Reply | undefined, error?: unknown): void {
     slot.isUnderWay = false;
     if (this.#timed?.slot === slot) {
-      const tookMs = this.#timedMs();
-      this.#quickMs = Math.min(this.#quickMs, tookMs + QUEUE_MS);
-      const room = this.#room * Math.min(2, this.#quickMs / tookMs);
-      this.#room = Math.min(Math.max(SESSION_WINDOW, Math.floor(room)), WIDE_WINDOW);
+      this.#resize(this.#timedMs(), reply !== undefined);
       this.#timed = undefined;
     }
     this.#bytesUnderWay -= slot.call.argument.length;
