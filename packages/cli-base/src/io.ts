@@ -93,13 +93,25 @@ const fileOutput = (signal: AbortSignal): Pick<CliIo, 'out' | 'output'> => {
   };
 };
 
+/**
+ * Signals that are this close together count as one, ms. Under `npm start` or `npx`, one Ctrl-C arrives twice: the
+ * terminal sends it to every process, and npm passes its own on.
+ */
+export const SAME_SIGNAL_MS = 500;
+
 export const processIo = (): ServerIo & { readonly isServer: () => boolean } => {
   let isServer = false;
   const stop = new AbortController();
   // Each request under way listens to it, and Node.js would take the eleventh listener for a leak.
   setMaxListeners(0, stop.signal);
-  // A second signal ends the process, since the handler is gone by then. SIGTERM still waits for a node's hand-over.
-  for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop.abort(name));
+  // A later signal ends the process, since the handler is gone by then. SIGTERM still waits for a node's hand-over.
+  for (const name of ['SIGINT', 'SIGTERM'] as const) {
+    const abort = (): void => {
+      stop.abort(name);
+      setTimeout(() => process.off(name, abort), SAME_SIGNAL_MS).unref();
+    };
+    process.on(name, abort);
+  }
   // A terminal that closes may send this twice, and takes no more output.
   process.on('SIGHUP', () => stop.abort('SIGHUP'));
   const terminals = [0, 1, 2].filter(isatty);

@@ -4,7 +4,7 @@ import { relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
-import type { CliIo } from '../io.ts';
+import { SAME_SIGNAL_MS, type CliIo } from '../io.ts';
 import { whenAborted } from '../server/service.ts';
 import { Generation } from './generation.ts';
 import type { DevSettings, Failure, Stamps } from './protocol.ts';
@@ -140,9 +140,12 @@ export class Supervisor {
   async #stopForGood(): Promise<void> {
     const running = this.#running;
     // A second signal must not leave the nodes behind.
-    const kill = (): void => running?.kill();
+    const sameUntilMs = performance.now() + SAME_SIGNAL_MS;
+    const kill = (): void => {
+      if (performance.now() > sameUntilMs) running?.kill();
+    };
     const signals = ['SIGINT', 'SIGTERM'] as const;
-    for (const name of signals) process.once(name, kill);
+    for (const name of signals) process.on(name, kill);
     const failure = await running?.stop({ saves: this.#options.isKept });
     for (const name of signals) process.off(name, kill);
     if (failure !== undefined) throw errorOf(failure);

@@ -16,6 +16,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { freeDevPort, freePort } from '../../../../test/support/ports.ts';
@@ -203,6 +204,46 @@ test('the module may have a copy of Gaios of its own', async () => {
   const server = serve(join(folder, 'machines.mjs'));
   await server.prints('executed\n');
   expect(await server.signal('SIGINT')).toBe(0);
+});
+
+/** A module whose machine does not close while the file `held` exists. */
+const slowToClose = (): string =>
+  moduleWith(`import { existsSync } from 'node:fs';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    export class One extends StateMachine {
+      smId = 1;
+      execute() {}
+      async close() {
+        while (existsSync(new URL('held', import.meta.url))) await sleep(20);
+        console.log('closed');
+      }
+    }
+    export const start = () => console.log('started');`);
+
+test.each([
+  ['serve', 'SIGINT'],
+  ['serve', 'SIGTERM'],
+  ['dev', 'SIGINT'],
+])('%s stops cleanly if %s arrives twice, as it does under npm', async (command, signal) => {
+  const port = command === 'dev' ? ['--port', `${await freeDevPort()}`] : [];
+  const server = new ServerProcess([...GAIOS, command, slowToClose(), ...port], env);
+  await server.prints('started\n');
+  writeFileSync(join(folder, 'held'), '');
+  void server.signal(signal);
+  await sleep(50);
+  void server.signal(signal);
+  await sleep(200);
+  rmSync(join(folder, 'held'));
+  expect(await server.ended).toBe(0);
+  expect(server.out.split('started\n').at(-1)).toContain('closed\n');
+});
+
+test('a later Ctrl-C ends a server that does not stop', async () => {
+  const server = serve(slowToClose());
+  await server.prints('started\n');
+  writeFileSync(join(folder, 'held'), '');
+  const pressing = setInterval(() => void server.signal('SIGINT'), 200);
+  expect(await server.ended.finally(() => clearInterval(pressing))).toBe('SIGINT');
 });
 
 test('dev runs three nodes, says where they are, and leaves nothing behind', async () => {
