@@ -8,7 +8,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -150,7 +150,7 @@ class Child {
   constructor(options: ClusterOptions, nodeId: number, consolePort: number) {
     this.nodeId = nodeId;
     const nodes = NODE_IDS.map((id) => `${id}=${HOST}:${options.peerPort + id - 1}`).join(',');
-    const main = fileURLToPath(new URL('main.js', import.meta.url));
+    const main = fileURLToPath(new URL(`main${extname(import.meta.url)}`, import.meta.url));
     const flags = {
       'node-id': nodeId,
       nodes,

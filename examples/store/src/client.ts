@@ -26,7 +26,10 @@ const append = command === 'append';
 const print = (answer: unknown): void => console.log(JSON.stringify(answer));
 
 const addresses = (process.env['GAIOS_CLIENTS'] ?? '127.0.0.1:7301').split(',');
-const client = await connect(addresses, { token: process.env['GAIOS_TOKEN'] });
+const client = await connect(addresses, { token: process.env['GAIOS_TOKEN'] }).catch((error: Error) => {
+  console.error(error.message);
+  process.exit(1);
+});
 const shard = shardOf(client, key);
 try {
   if (command === 'get') print(await shard.read(key));

@@ -3,7 +3,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const REPLICAS = [1, 2, 3];
@@ -28,7 +28,7 @@ const common = {
   GAIOS_SECRET_FILE: secretFile('cluster-secret'),
   GAIOS_DISCOVER: REPLICAS.map((id) => `127.0.0.1:${basePort + REPLICAS.length + id}`).join(),
 };
-const app = fileURLToPath(new URL('app.js', import.meta.url));
+const app = fileURLToPath(new URL(`app${extname(import.meta.url)}`, import.meta.url));
 const children = new Map<number, ChildProcess>();
 let isStopping = false;
 
