@@ -144,7 +144,15 @@ needs('git')(
         await served.restart(nodeId, code(nodeId, checkout));
         await answers(nodeId);
       });
-      await served.admin(['master', 'transfer', nodeId, nodeId]);
+      // On a busy computer, the node may be too slow to take over. The manual then says to try again.
+      await until('the node leads a group', () =>
+        served.admin(['master', 'transfer', nodeId, nodeId]).then(
+          () => true,
+          (error) => {
+            if (!error.message.includes('error: TRANSFER_FAILED')) throw error;
+          },
+        ),
+      );
       await served.admin(['checkpoint', 'create']);
       await progress();
       await served.admin(['status', '--check']);
