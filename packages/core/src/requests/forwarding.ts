@@ -15,6 +15,12 @@ import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import type { ReplicaState } from '../state/state.ts';
 
+/**
+ * The most bytes in one `SendNewValue`, unless a single unit is larger. The leader can propose nothing of a message until all
+ * of it has arrived, so on a narrow link a large message would leave the leader's own links idle.
+ */
+const FORWARD_BYTES_MAX = 16 * 1024;
+
 export class Forwarding {
   readonly #state: ReplicaState;
   readonly #out: EffectBuffer;
@@ -165,6 +171,7 @@ export class Forwarding {
 
   #handToLeader(nodeId: number, ballot: Ballot): void {
     const { tuning, self } = this.#options;
+    const bytesMax = Math.min(tuning.pageBytes, FORWARD_BYTES_MAX);
     let units: ProposalUnit[] = [];
     let bytes = 0;
     const { floor } = this.#pending;
@@ -174,7 +181,7 @@ export class Forwarding {
       bytes = 0;
     };
     for (const unit of this.#pending.pendingFor(ballot)) {
-      if (bytes + unit.bytes > tuning.pageBytes) flush();
+      if (bytes + unit.bytes > bytesMax) flush();
       units.push(this.#pending.proposals(unit, floor));
       bytes += unit.bytes;
       this.#pending.handed(unit, ballot);
