@@ -59,8 +59,20 @@ const LARGE_SHARE = 1 / 5;
  * below one, because the same link may limit how fast their values arrive.
  */
 const FULL_SHARE = 9 / 10;
-/** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
+/**
+ * For this many election timeouts, a voter answers a leader from its last probes. It probes again earlier only if the
+ * leader's rate has halved, so all those probes together cost about twice as much as the first.
+ */
 const PROBE_TIMEOUTS = 15;
+
+/** The result of a voter's probes for one leader. */
+interface Probed {
+  /** The leader's rate when the probes began. */
+  readonly bytesPerSecond: number;
+  /** The peers whose links were fast enough. */
+  readonly nodeIds: number[];
+  readonly untilMs: number;
+}
 
 export class LinkComparison implements Due {
   dueMs = Infinity;
@@ -69,11 +81,8 @@ export class LinkComparison implements Due {
   readonly #links: Links;
   readonly #peers: ComparedPeers;
   readonly #led: () => readonly Judged[];
-  /**
-   * The results of the last probes, by the leader that asked for them: the peers whose links were fast enough, and when
-   * the result expires.
-   */
-  readonly #results = new Map<number, { readonly nodeIds: number[]; readonly untilMs: number }>();
+  /** The results of the last probes, by the leader that asked for them. */
+  readonly #results = new Map<number, Probed>();
 
   constructor(node: NodeContext, links: Links, peers: ComparedPeers, led: () => readonly Judged[]) {
     this.#node = node;
@@ -179,17 +188,31 @@ export class LinkComparison implements Due {
 
   #probe(leader: number, { bytesPerSecond, nodeIds }: ProbeMessage & { kind: 'AskForProbe' }): void {
     const { nodeId: self, clock, options } = this.#node;
+    const peers = nodeIds.filter((nodeId) => nodeId !== self);
     const last = this.#results.get(leader);
-    if (last !== undefined && clock.monotonicMs() < last.untilMs) return this.#answer(leader, last.nodeIds);
+    if (last !== undefined && !this.#isOutdated(last, bytesPerSecond, peers))
+      return this.#answer(leader, last.nodeIds);
     const passed: number[] = [];
     const untilMs = clock.monotonicMs() + PROBE_TIMEOUTS * options.tuning.electionTimeoutMs;
-    this.#results.set(leader, { nodeIds: passed, untilMs });
-    const peers = nodeIds.filter((nodeId) => nodeId !== self);
+    this.#results.set(leader, { bytesPerSecond, nodeIds: passed, untilMs });
     for (const nodeId of peers)
       this.#links.at(nodeId)?.probe((FASTER * bytesPerSecond) / 1000 / peers.length, () => {
         passed.push(nodeId);
         this.#answer(leader, passed);
       });
+  }
+
+  /**
+   * Whether a result must not be used again. A leader whose links have just got stuck still names the rate from before.
+   * A link that has failed a probe at that rate may well beat the rate that the leader names now.
+   */
+  #isOutdated(last: Probed, bytesPerSecond: number, peers: readonly number[]): boolean {
+    if (this.#node.clock.monotonicMs() >= last.untilMs) return true;
+    return (
+      bytesPerSecond < last.bytesPerSecond / 2 &&
+      peers.some((nodeId) => !last.nodeIds.includes(nodeId)) &&
+      !peers.some((nodeId) => this.#links.at(nodeId)?.isProbing === true)
+    );
   }
 
   /**
