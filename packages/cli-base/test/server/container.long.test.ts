@@ -17,8 +17,9 @@ afterAll(async () => {
 const moduleOf = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
 
 test('the server has a handler for a SIGTERM that comes while it loads', async () => {
+  // In a bundled build, the name of the command's file ends with a hash.
   const hooks = `export const resolve = async (name, context, next) => {
-    if (name.endsWith('commands/serve.js')) process.kill(process.pid, 'SIGTERM');
+    if (/commands.serve(-.{8})?.js$/.test(name)) process.kill(process.pid, 'SIGTERM');
     return next(name, context);
   };`;
   const register = moduleOf(`(await import('node:module')).register(${JSON.stringify(moduleOf(hooks))});`);
