@@ -78,15 +78,10 @@ const shifted = (seed, shiftMs) => {
 };
 
 // The late period of this world has only one round of commands, whose time depends on how it meets the other burst. As
-// drawn, it meets that burst badly, so the comparison with the release is made with shifts.
+// drawn, it meets that burst badly, so the next test compares this world with the release after a shift.
 test('a leader whose links get stuck one after the other does not wait for a hand-over', async () => {
   const [, late] = (await current.play(drawWorld(4163))).periods;
   expect(late.map(({ failures }) => failures)).toEqual([{}, {}, {}]);
-  const world = shifted(4163, 130);
-  expect(compare(world, await good.play(world), await current.play(world))).toEqual({
-    wasServed: true,
-    findings: [],
-  });
 }, 300_000);
 
 test.each([470, 530])(

@@ -106,14 +106,14 @@ describe('first in, first out', () => {
   test('a burst is forwarded in pieces, and the leader proposes the first before the others arrive', () => {
     const lab = new Lab({ tuning: { pageBytes: 1 << 20 } });
     lab.elect(1);
-    const texts = Array.from({ length: 40 }, (_, at) => `${at}`.padEnd(1_000));
+    const texts = Array.from({ length: 150 }, (_, at) => `${at}`);
     lab.input(3, (replica) => {
       for (const text of texts) replica.propose([{ smId: 1, payload: Buffer.from(text) }]);
     });
     const pieces = lab.wire.filter(isKind('SendNewValue'));
     expect(pieces).toHaveLength(3);
     lab.run((letter) => !pieces.slice(1).includes(letter));
-    expect(lab.texts(1)).toEqual(texts.slice(0, 15));
+    expect(lab.texts(1)).toEqual(texts.slice(0, 64));
     for (const piece of pieces.slice(1)) lab.deliver(piece);
     pass(lab);
     expect(lab.texts(3)).toEqual(texts);

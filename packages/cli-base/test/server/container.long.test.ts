@@ -19,7 +19,7 @@ const moduleOf = (code: string): string => `data:text/javascript,${encodeURIComp
 test('the server has a handler for a SIGTERM that comes while it loads', async () => {
   // In a bundled build, the name of the command's file ends with a hash.
   const hooks = `export const resolve = async (name, context, next) => {
-    if (/commands.serve(-.{8})?.js$/.test(name)) process.kill(process.pid, 'SIGTERM');
+    if (/[/]serve(-.{8})?[.]js$/.test(name)) process.kill(process.pid, 'SIGTERM');
     return next(name, context);
   };`;
   const register = moduleOf(`(await import('node:module')).register(${JSON.stringify(moduleOf(hooks))});`);

@@ -16,10 +16,10 @@ import type { PendingProposals } from './pending-proposals.ts';
 import type { ReplicaState } from '../state/state.ts';
 
 /**
- * The most bytes in one `SendNewValue`, unless a single unit is larger. The leader can propose nothing of a message until all
- * of it has arrived, so on a narrow link a large message would leave the leader's own links idle.
+ * The most proposals in one `SendNewValue`, unless a single unit has more. The leader can propose nothing of a message until all
+ * of it has arrived, so on a narrow link a whole burst in one message would leave the leader's own links idle.
  */
-const FORWARD_BYTES_MAX = 16 * 1024;
+const FORWARD_COUNT_MAX = 64;
 
 export class Forwarding {
   readonly #state: ReplicaState;
@@ -171,18 +171,21 @@ export class Forwarding {
 
   #handToLeader(nodeId: number, ballot: Ballot): void {
     const { tuning, self } = this.#options;
-    const bytesMax = Math.min(tuning.pageBytes, FORWARD_BYTES_MAX);
     let units: ProposalUnit[] = [];
     let bytes = 0;
+    let count = 0;
     const { floor } = this.#pending;
     const flush = (): void => {
       if (units.length > 0) this.#out.send(nodeId, { kind: 'SendNewValue', boot: self.boot, units });
       units = [];
       bytes = 0;
+      count = 0;
     };
     for (const unit of this.#pending.pendingFor(ballot)) {
-      if (bytes + unit.bytes > bytesMax) flush();
-      units.push(this.#pending.proposals(unit, floor));
+      const proposals = this.#pending.proposals(unit, floor);
+      if (bytes + unit.bytes > tuning.pageBytes || count + proposals.length > FORWARD_COUNT_MAX) flush();
+      units.push(proposals);
+      count += proposals.length;
       bytes += unit.bytes;
       this.#pending.handed(unit, ballot);
       unit.sent = true;
