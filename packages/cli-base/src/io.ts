@@ -94,8 +94,8 @@ const fileOutput = (signal: AbortSignal): Pick<CliIo, 'out' | 'output'> => {
 };
 
 /**
- * Signals that are this close together count as one, ms. Under `npm start` or `npx`, one Ctrl-C arrives twice: the
- * terminal sends it to every process, and npm passes its own on.
+ * Under `npm start` or `npx`, one Ctrl-C arrives twice within this time, ms: the terminal sends it to every process, and
+ * npm passes its own on.
  */
 export const SAME_SIGNAL_MS = 500;
 
@@ -107,8 +107,14 @@ export const processIo = (): ServerIo & { readonly isServer: () => boolean } => 
   // A later signal ends the process, since the handler is gone by then. SIGTERM still waits for a node's hand-over.
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
     const abort = (): void => {
+      // A listener would keep Ctrl-C from ending a blocked process, so it stays only where the signal may come again.
+      if (process.env['npm_execpath'] !== undefined) {
+        const ignore = (): void => {};
+        process.once(name, ignore);
+        setTimeout(() => process.off(name, ignore), SAME_SIGNAL_MS).unref();
+      }
+      process.off(name, abort);
       stop.abort(name);
-      setTimeout(() => process.off(name, abort), SAME_SIGNAL_MS).unref();
     };
     process.on(name, abort);
   }

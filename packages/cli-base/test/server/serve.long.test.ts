@@ -226,7 +226,10 @@ test.each([
   ['dev', 'SIGINT'],
 ])('%s stops cleanly if %s arrives twice, as it does under npm', async (command, signal) => {
   const port = command === 'dev' ? ['--port', `${await freeDevPort()}`] : [];
-  const server = new ServerProcess([...GAIOS, command, slowToClose(), ...port], env);
+  const server = new ServerProcess([...GAIOS, command, slowToClose(), ...port], {
+    ...env,
+    npm_execpath: 'npm',
+  });
   await server.prints('started\n');
   writeFileSync(join(folder, 'held'), '');
   void server.signal(signal);
@@ -239,11 +242,27 @@ test.each([
 });
 
 test('a later Ctrl-C ends a server that does not stop', async () => {
-  const server = serve(slowToClose());
+  const server = new ServerProcess([...GAIOS, 'serve', slowToClose()], { ...env, npm_execpath: 'npm' });
   await server.prints('started\n');
   writeFileSync(join(folder, 'held'), '');
   const pressing = setInterval(() => void server.signal('SIGINT'), 200);
   expect(await server.ended.finally(() => clearInterval(pressing))).toBe('SIGINT');
+});
+
+test('a second Ctrl-C ends a server that blocks while it stops', async () => {
+  const server = serve(
+    moduleWith(`import { writeSync } from 'node:fs';
+      export class One extends StateMachine {
+        smId = 1;
+        execute() {}
+        close() { writeSync(1, 'blocks'); for (;;); }
+      }
+      export const start = () => console.log('started');`),
+  );
+  await server.prints('started\n');
+  void server.signal('SIGINT');
+  await server.prints('blocks');
+  expect(await server.signal('SIGINT')).toBe('SIGINT');
 });
 
 test('dev runs three nodes, says where they are, and leaves nothing behind', async () => {
