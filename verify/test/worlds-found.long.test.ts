@@ -30,13 +30,22 @@ afterAll(() => {
 const reportOf = async (version, seed) =>
   (await playWorld({ version, releases: [good], flags: '--against 0.7.0' }, seed)).report;
 
+/** Lets the trouble begin later, and each workload by a different part of that time. */
+const shifted = (seed, shiftMs) => {
+  const world = drawWorld(seed);
+  world.seed += shiftMs;
+  if (world.trouble !== undefined) world.trouble.atMs += shiftMs;
+  for (const workload of world.callers.flatMap(({ workloads }) => workloads))
+    workload.fromMs += Math.floor((shiftMs * (workload.count % 7)) / 7);
+  return world;
+};
+
 describe.each([
   ['a store with slow batches', 1040, /calls fail: {"OVERLOADED"/],
   ['commands to two machines beside a slow loader', 1061, /commands to two machines keep their order/],
   ['urgent calls on a long route', 1426, /the median call takes/],
   ['large values on a long route', 1104, /the 95th percentile is/],
   ['forwarded commands on a long route', 2010, /the 95th percentile is/],
-  ['a burst of forwarded values on a narrow link', 2226, /calls fail: {"OVERLOADED"/],
   ['a bootstrap with a far voter on a slow disk', 3413, /the world ends early/],
   ['a leader behind a throttled port', 1027, /long after the trouble began: .* calls fail/],
   ['a throttled leader with small values', 1132, /long after the trouble began: .* calls fail/],
@@ -53,6 +62,32 @@ describe.each([
   }, 300_000);
 });
 
+describe('a burst of forwarded values on a narrow link', () => {
+  test('0.8.0 is reported', async () => {
+    expect(await reportOf(faulty, 2226)).toMatch(/calls fail: {"OVERLOADED"/);
+  }, 300_000);
+
+  // On 0.7.0, the median of the live query beside the burst ranges from 140 to 740 ms with the shift, and this checkout has about 300.
+  test.each([290, 470])(
+    'this checkout is not reported (shift %d)',
+    async (shiftMs) => {
+      const world = shifted(2226, shiftMs);
+      expect(compare(world, await good.play(world), await current.play(world))).toEqual({
+        wasServed: true,
+        findings: [],
+      });
+    },
+    300_000,
+  );
+
+  test('the burst does not wait for one large repeat of its proposals', async () => {
+    const burstOn = async (version) => (await version.play(drawWorld(2226))).periods[0][1];
+    const [before, now] = [await burstOn(good), await burstOn(current)];
+    expect(now.failures).toEqual({});
+    expect(now.medianMs).toBeLessThan(1.5 * before.medianMs);
+  }, 300_000);
+});
+
 test.each([
   ['loses large packets', [4163, 2299, 3246, 3396]],
   ['throttled', [3239, 40_135]],
@@ -66,16 +101,6 @@ test('the seeds of the imports below still draw a leader that imports', () => {
   expect([callers[0].nodeId, callers[0].workloads[0]]).toMatchObject([preferred, importing]);
   expect(drawWorld(20_035).callers[0].workloads[0]).toMatchObject(importing);
 });
-
-/** Lets the trouble begin later, and each workload by a different part of that time. */
-const shifted = (seed, shiftMs) => {
-  const world = drawWorld(seed);
-  world.seed += shiftMs;
-  world.trouble.atMs += shiftMs;
-  for (const workload of world.callers.flatMap(({ workloads }) => workloads))
-    workload.fromMs += Math.floor((shiftMs * (workload.count % 7)) / 7);
-  return world;
-};
 
 // The late period of this world has only one round of commands, whose time depends on how it meets the other burst. As
 // drawn, it meets that burst badly, so the next test compares this world with the release after a shift.

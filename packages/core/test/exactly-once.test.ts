@@ -103,13 +103,17 @@ describe('exactly once', () => {
 });
 
 describe('first in, first out', () => {
-  test('a burst is forwarded in pieces, and the leader proposes the first before the others arrive', () => {
+  test('a lost burst is repeated in pieces, and the leader proposes the first before the others arrive', () => {
     const lab = new Lab({ tuning: { pageBytes: 1 << 20 } });
     lab.elect(1);
     const texts = Array.from({ length: 150 }, (_, at) => `${at}`);
     lab.input(3, (replica) => {
       for (const text of texts) replica.propose([{ smId: 1, payload: Buffer.from(text) }]);
     });
+    expect(lab.wire.filter(isKind('SendNewValue'))).toHaveLength(1);
+    lab.drop(isKind('SendNewValue'));
+    lab.nowMs += 10 * labTuning.retryMinMs;
+    lab.tick(3);
     const pieces = lab.wire.filter(isKind('SendNewValue'));
     expect(pieces).toHaveLength(3);
     lab.run((letter) => !pieces.slice(1).includes(letter));

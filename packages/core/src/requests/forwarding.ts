@@ -16,10 +16,11 @@ import type { PendingProposals } from './pending-proposals.ts';
 import type { ReplicaState } from '../state/state.ts';
 
 /**
- * The most proposals in one `SendNewValue`, unless a single unit has more. The leader can propose nothing of a message until all
- * of it has arrived, so on a narrow link a whole burst in one message would leave the leader's own links idle.
+ * The most proposals in a `SendNewValue` that repeats earlier ones, unless a single unit has more. The leader can propose
+ * nothing of a message until all of it has arrived, so a repeat of all pending proposals in one message would leave the
+ * leader's own links idle. New proposals are not split, because their pieces could take different channels and overtake each other.
  */
-const FORWARD_COUNT_MAX = 64;
+const REPEAT_COUNT_MAX = 64;
 
 export class Forwarding {
   readonly #state: ReplicaState;
@@ -183,7 +184,8 @@ export class Forwarding {
     };
     for (const unit of this.#pending.pendingFor(ballot)) {
       const proposals = this.#pending.proposals(unit, floor);
-      if (bytes + unit.bytes > tuning.pageBytes || count + proposals.length > FORWARD_COUNT_MAX) flush();
+      const isFull = unit.sent && count + proposals.length > REPEAT_COUNT_MAX;
+      if (isFull || bytes + unit.bytes > tuning.pageBytes) flush();
       units.push(proposals);
       count += proposals.length;
       bytes += unit.bytes;

@@ -59,11 +59,13 @@ const LARGE_SHARE = 1 / 5;
  * below one, because the same link may limit how fast their values arrive.
  */
 const FULL_SHARE = 9 / 10;
-/**
- * For this many election timeouts, a voter answers a leader from its last probes. It probes again earlier only if the
- * leader's rate has halved, so all those probes together cost about twice as much as the first.
- */
+/** For this many election timeouts, a voter answers a leader from its last probes. */
 const PROBE_TIMEOUTS = 15;
+/**
+ * A voter probes again earlier if the leader's rate has fallen below this share, as it does when its links get stuck. A
+ * larger share would let a short stall of the whole network count against the leader.
+ */
+const COLLAPSED_SHARE = 1 / 10;
 
 /** The result of a voter's probes for one leader. */
 interface Probed {
@@ -190,7 +192,7 @@ export class LinkComparison implements Due {
     const { nodeId: self, clock, options } = this.#node;
     const peers = nodeIds.filter((nodeId) => nodeId !== self);
     const last = this.#results.get(leader);
-    if (last !== undefined && !this.#isOutdated(last, bytesPerSecond, peers))
+    if (last !== undefined && !this.#isOutdated(leader, last, bytesPerSecond, peers))
       return this.#answer(leader, last.nodeIds);
     const passed: number[] = [];
     const untilMs = clock.monotonicMs() + PROBE_TIMEOUTS * options.tuning.electionTimeoutMs;
@@ -206,11 +208,11 @@ export class LinkComparison implements Due {
    * Whether a result must not be used again. A leader whose links have just got stuck still names the rate from before.
    * A link that has failed a probe at that rate may well beat the rate that the leader names now.
    */
-  #isOutdated(last: Probed, bytesPerSecond: number, peers: readonly number[]): boolean {
+  #isOutdated(leader: number, last: Probed, bytesPerSecond: number, peers: readonly number[]): boolean {
     if (this.#node.clock.monotonicMs() >= last.untilMs) return true;
     return (
-      bytesPerSecond < last.bytesPerSecond / 2 &&
-      peers.some((nodeId) => !last.nodeIds.includes(nodeId)) &&
+      bytesPerSecond < COLLAPSED_SHARE * last.bytesPerSecond &&
+      peers.some((nodeId) => nodeId !== leader && !last.nodeIds.includes(nodeId)) &&
       !peers.some((nodeId) => this.#links.at(nodeId)?.isProbing === true)
     );
   }
