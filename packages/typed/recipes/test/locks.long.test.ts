@@ -80,6 +80,21 @@ test('a release that an outage delays still ends the claim, while the lease live
   expect([kept.isHeld(), await run(locks.holder('b'))]).toEqual([true, undefined]);
 });
 
+test('a client that closes tries a release again whose earlier attempts time out meanwhile', async () => {
+  const { cluster, run } = await start({ voters: 3 });
+  const client = await cluster.connect({ timeoutMs: 500 });
+  const lock = await run(new Locks(client).acquire('a', { ttlMs: 4_000 }));
+  cluster.partition([[1], [2], [3]]);
+  await cluster.advance(2_000);
+  void lock.release();
+  await cluster.advance(4_000);
+  const closed = client.close();
+  await cluster.advance(1_000);
+  cluster.heal();
+  await run(closed);
+  expect(await run(new Locks(cluster.node(1)).holder('a'))).toBeUndefined();
+});
+
 test.each(['node', 'client'])('a %s that closes gives up its locks and its places in line', async (kind) => {
   const { cluster, run } = await start({ voters: 3 });
   const other = new Locks(cluster.node(2));

@@ -173,5 +173,8 @@ export class Link<M extends LeasingMachine> {
     this.cleanup.giveBackAll();
     for (const lease of this.#leases.values()) if (lease.isUsable) lease.end(closed);
     await this.cleanup.settled();
+    // A command from before the close may have used up its patience meanwhile.
+    this.cleanup.resume();
+    await this.cleanup.settled();
   }
 }
