@@ -6,7 +6,12 @@ import type { TroubleRun } from './run.ts';
 const KiB = 1024;
 
 /** With these faults, the other voters would do better than node 1. With the rest, nobody would. */
-const OF_THE_LEADER = ['throttled port', 'wrong MTU', 'wrong MTU of one link'] as const;
+const OF_THE_LEADER = [
+  'throttled port',
+  'wrong MTU',
+  'wrong MTU of one link',
+  'wrong MTU during a burst',
+] as const;
 export const linkFaults = [
   ...OF_THE_LEADER,
   'all ports throttled',
@@ -18,6 +23,7 @@ export const linkFaults = [
 /** The directions in which a fault loses large packets. */
 const LOSES: Partial<Record<PoorLinks['fault'], (from: number, to: number) => boolean>> = {
   'wrong MTU': (from) => from === 1,
+  'wrong MTU during a burst': (from) => from === 1,
   'wrong MTU of one link': (from, to) => from === 1 && to === 2,
   'wrong MTU of a follower': (_, to) => to === 3,
 };
@@ -39,6 +45,8 @@ const PATIENT = { timeoutMs: 600_000 };
 const BULK_BYTES = 300 * KiB;
 /** The offered load, as a multiple of the rate of a throttled port. */
 const LOAD = 1.2;
+/** A burst that lasts this long makes the leader ask its voters for a probe. */
+const BURST = { timeouts: 4, roundTrips: 12 };
 /** The leader watches its links, a voter probes, and the others elect. */
 const FAIL_OVER = { timeouts: 8, roundTrips: 40, slackMs: 3_000 };
 
@@ -54,6 +62,8 @@ const drawPoorLinks = ({ random }: TroubleRun): PoorLinks => ({
 
 export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {}): Promise<void> => {
   const plan = { ...drawPoorLinks(run), ...given };
+  // The large values of several groups would fill the throttled ports for longer than the checker waits.
+  if (plan.fault === 'wrong MTU during a burst') plan.groups = 1;
   const { fault, voters, groups, electionTimeoutMs, roundTripMs } = plan;
   run.tell(JSON.stringify(plan));
   run.tally.count(fault);
@@ -80,6 +90,16 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
     calls.push(call);
     return call;
   };
+  const everyMs = plan.valueBytes / (LOAD * port.bytesPerMs);
+  if (fault === 'wrong MTU during a burst') {
+    // All ports are equally full, so the voters' probes fail at the rate that the leader has now.
+    for (const nodeId of cluster.nodeIds) wires.ports.set(nodeId, port);
+    const burstEndMs = run.nowMs + BURST.timeouts * electionTimeoutMs + BURST.roundTrips * roundTripMs;
+    while (run.nowMs < burstEndMs) {
+      void write(plan.valueBytes);
+      await cluster.advance(everyMs * others.length);
+    }
+  }
   if (loses !== undefined) {
     // The link breaks while the followers have yet to hear that the last large values are chosen.
     const first = write(BULK_BYTES);
@@ -92,7 +112,6 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
   const { timeouts, roundTrips, slackMs } = FAIL_OVER;
   const endMs = run.nowMs + timeouts * electionTimeoutMs + roundTrips * roundTripMs + slackMs;
   const named = new RegExp(`^the link to node \\d+ is ${loses === undefined ? 'full' : 'stuck'}`);
-  const everyMs = plan.valueBytes / (LOAD * port.bytesPerMs);
   let isNamed = false;
   while (run.nowMs < endMs) {
     void write(loses === undefined ? plan.valueBytes : 100);
@@ -104,6 +123,8 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
 
   if (OF_THE_LEADER.some((each) => each === fault)) {
     checker.leadHasLeft(1);
+    // The new leader's port must not limit how fast the backlog of the burst is worked off.
+    if (fault === 'wrong MTU during a burst') wires.widenPorts();
     await checker.succeed('the writes under the new leaders', calls, 10 * roundTripMs + 1_000);
   } else checker.leadersStay();
   // A leader may have given up a full link between two looks at its status.

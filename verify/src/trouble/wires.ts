@@ -113,9 +113,13 @@ export class Wires {
     };
   }
 
+  widenPorts(): void {
+    for (const nodeId of this.ports.keys()) this.ports.set(nodeId, { bytesPerMs: 1e6, queueMs: 1 });
+  }
+
   /** Makes all ports fast, and lets the stuck connections deliver. */
   mend(): void {
-    for (const nodeId of this.ports.keys()) this.ports.set(nodeId, { bytesPerMs: 1e6, queueMs: 1 });
+    this.widenPorts();
     this.losesLargePackets.clear();
     for (const crossed of [...this.#stuck.values()].flat()) crossed();
     this.#stuck.clear();

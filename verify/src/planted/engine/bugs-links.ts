@@ -145,6 +145,20 @@ export const linkBugs = {
     'const FASTER = 1.5;',
     'const FASTER = 0.5;',
   ),
+  'failed-probe-outlives-the-rate': byPoorLinks(
+    {
+      fault: 'wrong MTU during a burst',
+      voters: 3,
+      electionTimeoutMs: 2_000,
+      roundTripMs: 30,
+      mbit: 10,
+      valueBytes: 100 * KiB,
+    },
+    'a leader whose links get stuck keeps the lead, because the voters have failed a probe at its earlier rate',
+    comparison,
+    'const COLLAPSED_SHARE = 1 / 10;',
+    'const COLLAPSED_SHARE = 0;',
+  ),
   'own-values-move-the-lead': byPoorLinks(
     { fault: 'own values' },
     'a leader gives up, although its values would have to cross the same links to the next leader',
