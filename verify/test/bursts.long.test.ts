@@ -3,7 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { share } from '../../test/support/share.ts';
 import { hardships, type Burst } from '../src/trouble/burst.ts';
-import { linkFaults } from '../src/trouble/poor-links.ts';
+import { linkFaults, stallEverywhere } from '../src/trouble/poor-links.ts';
 import { runTrouble } from '../src/trouble/workload.ts';
 
 const run = (seed: number, given: Partial<Burst>) =>
@@ -37,6 +37,12 @@ test.each(linkFaults)(
   },
   600_000,
 );
+
+test('the lead stays when all links stall during a burst', async () => {
+  const only = { cause: 'poorLinks', given: stallEverywhere } as const;
+  for (let seed = 1; seed <= share(2, 20); seed++)
+    expect(await runTrouble({ seed }, { only })).toMatchObject({ seed, failure: undefined });
+}, 600_000);
 
 test('a hundred groups take turns on one link', async () => {
   const given = {

@@ -38,6 +38,11 @@ export interface PoorLinks {
   /** The rate of a throttled port. */
   readonly mbit: number;
   readonly valueBytes: number;
+  /**
+   * For this many election timeouts, all links stall during a burst. It is never drawn, because such a stall can move the
+   * lead if it ends during the voters' first probe.
+   */
+  readonly stallTimeouts: number;
 }
 
 const PATIENT = { timeoutMs: 600_000 };
@@ -50,6 +55,18 @@ const BURST = { timeouts: 4, roundTrips: 12 };
 /** The leader watches its links, a voter probes, and the others elect. */
 const FAIL_OVER = { timeouts: 8, roundTrips: 40, slackMs: 3_000 };
 
+/** A stall that ends while the voters probe for a leader whose links are stuck. */
+export const stallEverywhere: PoorLinks = {
+  fault: 'all ports throttled',
+  voters: 3,
+  groups: 1,
+  electionTimeoutMs: 1_000,
+  roundTripMs: 2,
+  mbit: 5,
+  valueBytes: 30 * KiB,
+  stallTimeouts: 4.5,
+};
+
 const drawPoorLinks = ({ random }: TroubleRun): PoorLinks => ({
   fault: random.pick(linkFaults),
   voters: random.pick([3, 3, 5]),
@@ -58,12 +75,14 @@ const drawPoorLinks = ({ random }: TroubleRun): PoorLinks => ({
   roundTripMs: random.pick([2, 30, 100]),
   mbit: random.pick([5, 10, 20]),
   valueBytes: random.pick([30 * KiB, 100 * KiB, BULK_BYTES]),
+  stallTimeouts: 0,
 });
 
 export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {}): Promise<void> => {
   const plan = { ...drawPoorLinks(run), ...given };
+  const hasBurst = plan.fault === 'wrong MTU during a burst' || plan.stallTimeouts > 0;
   // The large values of several groups would fill the throttled ports for longer than the checker waits.
-  if (plan.fault === 'wrong MTU during a burst') plan.groups = 1;
+  if (hasBurst) plan.groups = 1;
   const { fault, voters, groups, electionTimeoutMs, roundTripMs } = plan;
   run.tell(JSON.stringify(plan));
   run.tally.count(fault);
@@ -91,22 +110,36 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
     return call;
   };
   const everyMs = plan.valueBytes / (LOAD * port.bytesPerMs);
-  if (fault === 'wrong MTU during a burst') {
+  const burstFor = async (forMs: number): Promise<void> => {
+    for (
+      const untilMs = run.nowMs + forMs;
+      run.nowMs < untilMs;
+      await cluster.advance(everyMs * others.length)
+    )
+      void write(plan.valueBytes);
+  };
+  const loseLargePackets = (where: (from: number, to: number) => boolean): void => {
+    for (const from of cluster.nodeIds)
+      for (const to of cluster.nodeIds) if (where(from, to)) wires.losesLargePackets.add(`${from}>${to}`);
+  };
+  if (hasBurst) {
     // All ports are equally full, so the voters' probes fail at the rate that the leader has now.
     for (const nodeId of cluster.nodeIds) wires.ports.set(nodeId, port);
-    const burstEndMs = run.nowMs + BURST.timeouts * electionTimeoutMs + BURST.roundTrips * roundTripMs;
-    while (run.nowMs < burstEndMs) {
-      void write(plan.valueBytes);
-      await cluster.advance(everyMs * others.length);
-    }
+    await burstFor(BURST.timeouts * electionTimeoutMs + BURST.roundTrips * roundTripMs);
+  }
+  if (plan.stallTimeouts > 0) {
+    // The voters' probes end first.
+    await burstFor(2 * electionTimeoutMs);
+    loseLargePackets(() => true);
+    await burstFor(plan.stallTimeouts * electionTimeoutMs);
+    wires.deliverLargePackets();
   }
   if (loses !== undefined) {
     // The link breaks while the followers have yet to hear that the last large values are chosen.
     const first = write(BULK_BYTES);
     for (let count = 1; count < 4 * groups; count++) void write(BULK_BYTES);
     await cluster.complete(first);
-    for (const from of cluster.nodeIds)
-      for (const to of cluster.nodeIds) if (loses(from, to)) wires.losesLargePackets.add(`${from}>${to}`);
+    loseLargePackets(loses);
     for (let count = 0; count < groups; count++) void write(BULK_BYTES);
   }
   const { timeouts, roundTrips, slackMs } = FAIL_OVER;

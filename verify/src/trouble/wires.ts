@@ -78,7 +78,7 @@ export class Wires {
   bandwidth: Bandwidth = { bytesPerMs: Infinity, queueMs: Infinity };
   /** The nodes that have a port, each with its bandwidth. */
   readonly ports = new Map<number, Bandwidth>();
-  /** The directions with a wrong MTU, as `from>to`. A connection delivers nothing from its first large payload on, until `mend` is called. */
+  /** The directions with a wrong MTU, as `from>to`. A connection delivers nothing from its first large payload on, until `deliverLargePackets` is called. */
   readonly losesLargePackets = new Set<string>();
   readonly #wires = new Map<string, Wire>();
   readonly #stuck = new Map<string, (() => void)[]>();
@@ -120,6 +120,10 @@ export class Wires {
   /** Makes all ports fast, and lets the stuck connections deliver. */
   mend(): void {
     this.widenPorts();
+    this.deliverLargePackets();
+  }
+
+  deliverLargePackets(): void {
     this.losesLargePackets.clear();
     for (const crossed of [...this.#stuck.values()].flat()) crossed();
     this.#stuck.clear();

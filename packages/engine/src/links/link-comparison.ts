@@ -61,16 +61,13 @@ const LARGE_SHARE = 1 / 5;
 const FULL_SHARE = 9 / 10;
 /** For this many election timeouts, a voter answers a leader from its last probes. */
 const PROBE_TIMEOUTS = 15;
-/**
- * A voter probes again earlier if the leader's rate has fallen below this share, as it does when its links get stuck. A
- * larger share would let a short stall of the whole network count against the leader.
- */
-const COLLAPSED_SHARE = 1 / 10;
+/** The rate that a node names while its links to all the peers that it asks are stuck, and at no other time. */
+const STUCK = 0;
+/** For this many election timeouts after a question, the leader expects results of the probes that it has caused. */
+const ANSWER_TIMEOUTS = 3;
 
 /** The result of a voter's probes for one leader. */
 interface Probed {
-  /** The leader's rate when the probes began. */
-  readonly bytesPerSecond: number;
   /** The peers whose links were fast enough. */
   readonly nodeIds: number[];
   readonly untilMs: number;
@@ -85,6 +82,13 @@ export class LinkComparison implements Due {
   readonly #led: () => readonly Judged[];
   /** The results of the last probes, by the leader that asked for them. */
   readonly #results = new Map<number, Probed>();
+  /**
+   * The same for leaders whose links are stuck. These results are kept apart, because a link that has failed at the
+   * leader's earlier rate still beats a stuck one, and a link that beats a stuck one may not beat it once it delivers.
+   */
+  readonly #resultsForStuck = new Map<number, Probed>();
+  /** Until this time, a result may answer a question in which this node said that its links were stuck. */
+  #stuckAnswersUntilMs = -Infinity;
 
   constructor(node: NodeContext, links: Links, peers: ComparedPeers, led: () => readonly Judged[]) {
     this.#node = node;
@@ -104,6 +108,8 @@ export class LinkComparison implements Due {
     // probe.
     if (message.kind !== 'ProbeResult' || this.#links.waiting.length === 0) return;
     const peers = this.#peersOf(this.#poor);
+    // The links deliver again, so the probe may have passed only because a stall of the whole network has ended.
+    if (peers.stuck.length === 0 && this.#node.clock.monotonicMs() < this.#stuckAnswersUntilMs) return;
     for (const group of this.#led()) group.outreachedBy([from, ...message.nodeIds], peers);
   }
 
@@ -138,18 +144,22 @@ export class LinkComparison implements Due {
    */
   onDue(nowMs: number): void {
     if (this.#links.poor.length === 0) return;
-    this.#node.deadlines.set(this, nowMs + this.#node.options.tuning.electionTimeoutMs);
+    const { electionTimeoutMs } = this.#node.options.tuning;
+    this.#node.deadlines.set(this, nowMs + electionTimeoutMs);
     const poor = this.#poor;
     const peers = this.#peersOf(poor);
     const nodeIds = [...new Set(this.#led().flatMap((group) => group.rivals(peers)))];
-    const bytesPerSecond = Math.ceil(1000 * Math.max(0, ...poor.map((link) => link.nodeBytesPerMs)));
+    const isStuck = nodeIds.length > 0 && nodeIds.every((nodeId) => peers.stuck.includes(nodeId));
+    if (isStuck) this.#stuckAnswersUntilMs = nowMs + ANSWER_TIMEOUTS * electionTimeoutMs;
+    const measured = Math.ceil(Math.max(1, ...poor.map((link) => 1000 * link.nodeBytesPerMs)));
+    const bytesPerSecond = isStuck ? STUCK : measured;
     for (const to of nodeIds) this.#send(to, { kind: 'AskForProbe', bytesPerSecond, nodeIds });
     // If there is no voter to ask, ask each peer behind a stuck link to probe its link to this node. That peer may be
     // the leader. A leader that gets no values sends none, and so would not notice that its side of the link is stuck,
     // too.
     if (nodeIds.length === 0)
       for (const to of peers.stuck)
-        this.#send(to, { kind: 'AskForProbe', bytesPerSecond: 0, nodeIds: [this.#node.nodeId] });
+        this.#send(to, { kind: 'AskForProbe', bytesPerSecond: STUCK, nodeIds: [this.#node.nodeId] });
   }
 
   /**
@@ -191,30 +201,20 @@ export class LinkComparison implements Due {
   #probe(leader: number, { bytesPerSecond, nodeIds }: ProbeMessage & { kind: 'AskForProbe' }): void {
     const { nodeId: self, clock, options } = this.#node;
     const peers = nodeIds.filter((nodeId) => nodeId !== self);
-    const last = this.#results.get(leader);
-    if (last !== undefined && !this.#isOutdated(leader, last, bytesPerSecond, peers))
-      return this.#answer(leader, last.nodeIds);
+    const isStuck = bytesPerSecond === STUCK;
+    const results = isStuck ? this.#resultsForStuck : this.#results;
+    const last = results.get(leader);
+    if (last !== undefined && clock.monotonicMs() < last.untilMs) return this.#answer(leader, last.nodeIds);
+    // A link runs one probe at a time, and the leader will ask again.
+    if (isStuck && peers.some((nodeId) => this.#links.at(nodeId)?.isProbing === true)) return;
     const passed: number[] = [];
     const untilMs = clock.monotonicMs() + PROBE_TIMEOUTS * options.tuning.electionTimeoutMs;
-    this.#results.set(leader, { bytesPerSecond, nodeIds: passed, untilMs });
+    results.set(leader, { nodeIds: passed, untilMs });
     for (const nodeId of peers)
       this.#links.at(nodeId)?.probe((FASTER * bytesPerSecond) / 1000 / peers.length, () => {
         passed.push(nodeId);
         this.#answer(leader, passed);
       });
-  }
-
-  /**
-   * Whether a result must not be used again. A leader whose links have just got stuck still names the rate from before.
-   * A link that has failed a probe at that rate may well beat the rate that the leader names now.
-   */
-  #isOutdated(leader: number, last: Probed, bytesPerSecond: number, peers: readonly number[]): boolean {
-    if (this.#node.clock.monotonicMs() >= last.untilMs) return true;
-    return (
-      bytesPerSecond < COLLAPSED_SHARE * last.bytesPerSecond &&
-      peers.some((nodeId) => nodeId !== leader && !last.nodeIds.includes(nodeId)) &&
-      !peers.some((nodeId) => this.#links.at(nodeId)?.isProbing === true)
-    );
   }
 
   /**

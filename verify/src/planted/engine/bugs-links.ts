@@ -1,7 +1,7 @@
 /** Bugs by which a narrow link turns one burst into lasting trouble. */
 
 import type { Burst } from '../../trouble/burst.ts';
-import type { PoorLinks } from '../../trouble/poor-links.ts';
+import { stallEverywhere, type PoorLinks } from '../../trouble/poor-links.ts';
 import { bug, core, engine, probe, type PlantedBug } from '../bug.ts';
 
 /** What the bug does not need is as plain as possible, and short. */
@@ -156,8 +156,15 @@ export const linkBugs = {
     },
     'a leader whose links get stuck keeps the lead, because the voters have failed a probe at its earlier rate',
     comparison,
-    'const COLLAPSED_SHARE = 1 / 10;',
-    'const COLLAPSED_SHARE = 0;',
+    'isStuck ? this.#resultsForStuck : this.#results',
+    'isStuck ? this.#results : this.#results',
+  ),
+  'stall-everywhere-moves-the-lead': byPoorLinks(
+    stallEverywhere,
+    'a leader gives up because of a probe that has passed when a stall of all links ended',
+    comparison,
+    'const ANSWER_TIMEOUTS = 3;',
+    'const ANSWER_TIMEOUTS = 0;',
   ),
   'own-values-move-the-lead': byPoorLinks(
     { fault: 'own values' },
