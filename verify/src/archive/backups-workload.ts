@@ -129,7 +129,8 @@ class Workload extends HostWorkload<Task> {
       // The markers of one leader are chosen together.
       const leader = 1 + (groupIdx % this.#scenario.voters);
       await node.transferMaster(groupIdx, leader, { timeoutMs: 500 }).catch(() => {});
-      const made = node.backup({ to, checkpointTimeoutMs: 3_000 });
+      // In some runs, a node writes checkpoints so slowly that each takes several seconds.
+      const made = node.backup({ to, checkpointTimeoutMs: this.isHealed ? 30_000 : 3_000 });
       this.#causes.backedUp(await made.finally(() => this.#backingUp.delete(process)));
       this.count('backup');
     };
