@@ -33,7 +33,10 @@ export interface SteadyLinksMessage {
 
 /** Whether other voters have faster links than a leader (packages/engine, links/link-comparison.ts). */
 export interface ProbeMessageMap {
-  /** The sender's links are full at this rate, all together. It asks the receiver to probe its links to these nodes. */
+  /**
+   * The sender's links are full at this rate, all together. It asks the receiver to probe its links to these nodes. A
+   * rate of zero says that the sender's links to all the nodes that it asks are stuck.
+   */
   AskForProbe: { readonly bytesPerSecond: number; readonly nodeIds: readonly number[] };
   /** The nodes to which the sender's links are faster. */
   ProbeResult: { readonly nodeIds: readonly number[] };
