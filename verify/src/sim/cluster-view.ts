@@ -89,10 +89,12 @@ const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen 
     around.some(({ nodeId }) => log?.isFounded([nodeId]) ?? false);
   const isMember = ({ nodeId }: SimNode): boolean => world.roster.isMember(nodeId, groupIdx);
   const sound = nodes.filter((node) => node.isSound && isMember(node));
+  const voters = votersIn(world.roster.configuration(groupIdx).members);
   const mayBeLed = sound.some((centre) => {
     const around = clearTo(world, centre, sound);
     const statusOf = (node: SimNode): Standing => statuses.ofGroup(node, groupIdx) ?? {};
     return (
+      voters.includes(centre.nodeId) &&
       isMajority(world, groupIdx, around) &&
       isFounded(around) &&
       !waitsForOperator(statusOf(centre), around.map(statusOf))

@@ -8,7 +8,7 @@ import { violated } from '@gaios/testkit-base/internal';
 
 export interface GroupSeen {
   readonly groupIdx: number;
-  /** Whether a node and the nodes that it can communicate with are a quorum, and all of them are sound. */
+  /** Whether a voter and the nodes that it can communicate with are a quorum, and all of them are sound. */
   readonly mayBeLed: boolean;
   /** The leader of such a quorum and its ballot; '' if there is none. */
   readonly leader: string;
