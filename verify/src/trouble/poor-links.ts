@@ -111,12 +111,11 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
   };
   const everyMs = plan.valueBytes / (LOAD * port.bytesPerMs);
   const burstFor = async (forMs: number): Promise<void> => {
-    for (
-      const untilMs = run.nowMs + forMs;
-      run.nowMs < untilMs;
-      await cluster.advance(everyMs * others.length)
-    )
+    const untilMs = run.nowMs + forMs;
+    while (run.nowMs < untilMs) {
       void write(plan.valueBytes);
+      await cluster.advance(everyMs * others.length);
+    }
   };
   const loseLargePackets = (where: (from: number, to: number) => boolean): void => {
     for (const from of cluster.nodeIds)
